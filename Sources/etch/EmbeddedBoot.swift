@@ -33,23 +33,23 @@ struct EmbeddedBoot {
     } catch {
       ports.removeTemporaryFiles()
       // If the user tried to open a data directory that is in use, suggest other ways to reach its keys.
-      if case .copy = start { throw error }
+      if case .copy = start { throw error }  // Here the directory is a destination.
       guard let error = error as? EtcdError, error.code == .failedPrecondition else { throw error }
-      throw start.directory.map(error.explainingUse) ?? error
+      throw start.directory.map(error.explainingDirectoryInUse) ?? error
     }
   }
 
   private func boot(_ start: LocalNodes.Start) async throws -> LocalNodes.Node {
     switch start {
-    case .cluster(let count, let folder): return try await cluster(of: count, in: folder)
+    case .cluster(let count, let folder): return try await startCluster(of: count, in: folder)
     case .directory(let folder) where try EmbeddedCluster.isCluster(at: folder):
-      return try await cluster(of: nil, in: folder)
+      return try await startCluster(of: nil, in: folder)
     case .directory(let folder):
       try Self.rejectMemberSubdirectory(folder)
-      return try await singleNode(in: folder)
-    case .empty: return try await singleNode(in: nil)
-    // A node that listens for clients can't grow into a cluster, because their connections can't be transferred.
-    case .growing: return try await ports.urlsOfSingleNode().isEmpty ? growingNode() : singleNode(in: nil)
+      return try await startSingleNode(in: folder)
+    case .empty: return try await startSingleNode(in: nil)
+    // Start a plain single node if it listens for clients, because their connections can't be moved to a cluster.
+    case .growing: return try await ports.urlsOfSingleNode().isEmpty ? startGrowingNode() : startSingleNode(in: nil)
     case .copy(let source, let folder, let count):
       if let options = source.replay { return try await replay(options, onto: source, in: folder, nodeCount: count) }
       let backup: Backup
@@ -58,16 +58,16 @@ struct EmbeddedBoot {
       } catch {
         throw source.explained(error)
       }
-      return try await copy(of: backup, in: folder, nodeCount: count)
+      return try await startCopy(of: backup, in: folder, nodeCount: count)
     }
   }
 
-  private func copy(of backup: Backup, in folder: String?, nodeCount: Int?) async throws -> LocalNodes.Node {
+  private func startCopy(of backup: Backup, in folder: String?, nodeCount: Int?) async throws -> LocalNodes.Node {
     var node =
       if nodeCount == nil {
-        try await singleNode(in: folder, copying: backup)
+        try await startSingleNode(in: folder, copying: backup)
       } else {
-        try await cluster(of: nodeCount, in: folder, copying: backup)
+        try await startCluster(of: nodeCount, in: folder, copying: backup)
       }
     if !backup.notes.isEmpty { node.notice = backup.notes.joined(separator: "\n") }
     return node
@@ -80,12 +80,12 @@ struct EmbeddedBoot {
     var recovery = try PointInTimeRecovery(replaying: options.directory, until: options.lastRevision)
     if options.hasBackup { try recovery.loadBackup(source.path, on: source.disk) }
     let (data, writers) = try recovery.run()
-    var node = try await copy(of: data, in: folder, nodeCount: nodeCount)
+    var node = try await startCopy(of: data, in: folder, nodeCount: nodeCount)
     node.writerOfRevision = writers.writer
     return node
   }
 
-  private func singleNode(in folder: String?, copying backup: Backup? = nil) async throws -> LocalNodes.Node {
+  private func startSingleNode(in folder: String?, copying backup: Backup? = nil) async throws -> LocalNodes.Node {
     let urls = try ports.urlsOfSingleNode()
     let configuration = ports.nodeConfiguration.embedded(in: folder, clientURLs: urls)
     let booted: EtcdNode
@@ -107,7 +107,7 @@ struct EmbeddedBoot {
   }
 
   /// Starts a standalone in-memory node that can later become the first member of a cluster.
-  private func growingNode() throws -> LocalNodes.Node {
+  private func startGrowingNode() throws -> LocalNodes.Node {
     let growing = GrowingNode(try EtcdNode.boot(ports.nodeConfiguration.embedded(in: nil, clientURLs: [])))
     keepUntilExit(growing)
     var node = LocalNodes.Node(growing)
@@ -137,7 +137,7 @@ struct EmbeddedBoot {
   }
 
   /// - Parameter count: the size of a new cluster; nil if the directory already contains one.
-  private func cluster(of count: Int?, in folder: String?, copying backup: Backup? = nil) async throws
+  private func startCluster(of count: Int?, in folder: String?, copying backup: Backup? = nil) async throws
     -> LocalNodes.Node
   {
     let cluster = try await EmbeddedCluster.boot(clusterConfiguration(of: count ?? 1, in: folder, copying: backup))
@@ -184,7 +184,7 @@ struct EmbeddedBoot {
 
 extension EtcdError {
   /// Says how to reach the keys, if another process is using the data directory.
-  fileprivate func explainingUse(of folder: String) -> EtcdError {
+  fileprivate func explainingDirectoryInUse(_ folder: String) -> EtcdError {
     // The nodes of a cluster have a subdirectory each.
     let candidates = [folder] + ((try? PosixDisk().list(folder)) ?? []).map { "\(folder)/\($0)" }
     let directoriesInUse = candidates.compactMap { path in

@@ -9,7 +9,7 @@ let arguments = (0..<Int(CommandLine.argc)).map { index in
   let argument = CommandLine.unsafeArgv[index]!
   return Array(UnsafeRawBufferPointer(start: argument, count: strlen(argument)))
 }
-// Swift's runtime needs /proc. Without this check, any command would do nothing and succeed.
+// Without /proc, Swift's runtime finds no arguments. Fail in that case, or any command would do nothing and succeed.
 if arguments.isEmpty {
   SystemCalls.write("etch cannot read its arguments, because /proc is not mounted\n", to: STDERR_FILENO)
   exit(1)

@@ -56,7 +56,7 @@ extension Diagnosis {
       if let next = remaining.first, next.hasSameAdvice(as: finding) { continue }
       lines += finding.advice(formatter: formatter).map { "    \($0)" }
     }
-    // `scopeText` reports unchecked peers, and an unchecked member implies that its certificates are unchecked too.
+    // Leave out unchecked peers, which `scopeText` reports, and unchecked certificates if a whole member is unchecked.
     let implied: [Omission.Check] = omissions.contains { $0.check == .member } ? [.peers, .certificates] : [.peers]
     lines += omissions.filter { !implied.contains($0.check) }.sentences.map { "  \($0)" }
     return lines.joined(separator: "\n")
@@ -64,7 +64,7 @@ extension Diagnosis {
 
   private var headline: String {
     // Scripts compare this line of `status`, so only `health` adds the number of warnings.
-    let isHealthCommand = observation.window != nil
+    let isHealthCommand = observation.window != nil  // `health` samples over a window, and `status` doesn't.
     guard verdict == .healthy, isHealthCommand else { return verdict.sentence }
     switch findings.count(where: { $0.severity == .warning }) {
     case 0: return verdict.sentence

@@ -80,7 +80,7 @@ package struct Diagnosis: Sendable {
     }
     for rule in Self.symptomRules { all += rule(observation, all) }
     var reported = Self.removingEffects(from: all, observation).sorted(by: Self.isReportedBefore)
-    reported = observation.showingSeparateClusters(in: observation.explainingLocalMember(in: reported))
+    reported = observation.describingSeparateClusters(in: observation.explainingLocalMember(in: reported))
     self.observation = observation
     self.findings = reported.map { observation.addingEndpoints(to: $0, among: reported) }
     self.omissions = omissions
@@ -96,12 +96,12 @@ package struct Diagnosis: Sendable {
     let hasLostMembers = findings.contains { $0.code == .staleEndpoint && $0.member == nil }
     let hasProblems = findings.contains { $0.code != .recentStart }
     return findings.filter { finding in
-      // On its own, a recent start is usually a rolling restart.
+      // Keep a recent start only alongside other findings, because on its own it is usually a rolling restart.
       if finding.code == .recentStart { return hasProblems }
       // Delays explain slow requests, because etcd counts a read that waited for other members as slow.
       if hasDelays, finding.code == .slowRequests { return false }
       if hasLongWaits, finding.code == .slowRequests, finding.severity == .note { return false }
-      // The advice to omit an endpoint would hide that its member is missing.
+      // Drop the advice to omit an endpoint, because it would hide that its member is missing.
       if hasLostMembers, finding.code == .staleEndpoint, finding.severity == .note { return false }
       return !causes.contains { $0.hasSameMember(as: finding) && effects[$0.code, default: []].contains(finding.code) }
     }

@@ -52,7 +52,7 @@ package struct Finding: Sendable, Equatable {
   /// The member's ID, which safety checks prefer because names need not be unique; nil if only the name is known.
   private var memberID: UInt64?
   package let text: String  // The wording that reports show.
-  /// The wording that `cluster-health` uses when it fails with this finding. Scripts may match it, so it must stay
+  /// The error message of `cluster-health` when it fails with this finding. Scripts may match it, so it must stay
   /// stable. It equals ``text`` unless the initializer's `plainly` argument supplies a clearer text.
   package let message: String
   /// Supporting lines, such as log excerpts, that a report prints below the text.

@@ -14,7 +14,7 @@ package struct Notices {
     var member: String?
   }
 
-  /// The findings that are announced, each with its resolution notice. A bare predicate follows the member's name.
+  /// The findings to announce, and what to say when each is resolved. The member's name, if any, is prepended.
   private static let resolutions: [Finding.Code: String] = [
     .noSpaceAlarm: "the NOSPACE alarm was cleared: writes are accepted again",
     .corruptAlarm: "the CORRUPT alarm was cleared",
@@ -127,7 +127,7 @@ package struct Notices {
       let isClusterWide = finding.code.has(.clusterWide)
       let subject = Subject(code: finding.code, member: isClusterWide ? nil : finding.member)
       current.insert(subject)
-      // Other findings must last for two polls: a member that has just started also has no leader, for example.
+      // Require two polls unless the finding is cluster-wide, because a starting member briefly looks faulty.
       let isConfirmed = isClusterWide || previousSubjects.contains(subject)
       guard isConfirmed, !announced.contains(subject) else { continue }
       if isFreeingSpace, [.noSpaceAlarm, .quota].contains(finding.code) { continue }

@@ -29,7 +29,6 @@ final class Authenticator: Sendable {
 
   /// - Parameters:
   ///   - token: a token that was issued elsewhere; used if there is no user.
-  ///   - onAuthDisabled: called if authentication is disabled.
   ///   - requiresLeader: whether a member without a leader has to refuse at once, because there are others to ask.
   init(
     _ user: RemoteEtcd.User?, token: String? = nil, onAuthDisabled: @escaping @Sendable () -> Void,

@@ -111,8 +111,7 @@ final class Connector: Sendable {
 
   /// Tries another endpoint first, because this connection's server is unavailable. Its open calls continue.
   ///
-  /// - Parameter isDead: whether the connection is of no use, so that a new one is better even if there is only one
-  ///   endpoint.
+  /// - Parameter isDead: true if the connection is unusable, so that it is closed even if there is no other endpoint.
   func leave(_ live: Live, isDead: Bool = false) {
     guard hasOthers || isDead else { return }
     let endpoints = endpoints

@@ -1,7 +1,7 @@
 /// What the attempts to connect to one endpoint have shown so far.
 struct DialHistory {
   /// How long a failure stays the reported reason during a retry. It covers the longest backoff and a slow handshake.
-  private static let retryDuration = Duration.seconds(3)
+  private static let failureLifetime = Duration.seconds(3)
 
   private var lastFailure: (reason: ConnectionFailure, time: ContinuousClock.Instant)?
   /// The reason to give if the attempt in progress gets no response.
@@ -20,7 +20,7 @@ struct DialHistory {
   /// Why there is no connection. A recent failure takes precedence over a timeout, because a caller's deadline may pass
   /// just after a retry has begun, before the server could have responded.
   func failure(at time: ContinuousClock.Instant) -> ConnectionFailure? {
-    if let lastFailure, time - lastFailure.time < Self.retryDuration { return lastFailure.reason }
+    if let lastFailure, time - lastFailure.time < Self.failureLifetime { return lastFailure.reason }
     return timeoutFailure ?? lastFailure?.reason
   }
 }

@@ -52,7 +52,7 @@ struct Dialer: Sendable {
 
   /// Whether the endpoint speaks the given protocol: TLS if `usesTLS` is true, and plain HTTP/2 otherwise.
   private func accepts(tls usesTLS: Bool, _ endpoint: Endpoint) async -> Bool {
-    guard let probe = try? tls.probe(of: endpoint, usingTLS: usesTLS) else { return false }
+    guard let probe = try? tls.probeTarget(for: endpoint, usingTLS: usesTLS) else { return false }
     do throws(GRPCConnectionError) {
       let connection = try await GRPCConnection.connect(to: probe, on: loop, timeout: timeout)
       connection.close(graceful: false)

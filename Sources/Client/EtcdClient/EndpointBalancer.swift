@@ -4,7 +4,7 @@
 ///     0 ms        ->                       reports that it is unavailable
 ///     250 ms      ->     ->                no response yet, so the next is tried in parallel
 ///     260 ms      ->     x      ->         after a failure, the next is tried at once
-///     270 ms      ok            (left)     the first to respond is used
+///     270 ms      ok            (dropped)  the first to respond is used
 ///
 /// A failed endpoint isn't tried again for 100 ms, doubling with every further failure up to 0.8 s. When all endpoints
 /// have failed, the round ends, and the next one begins when the first endpoint is due again.

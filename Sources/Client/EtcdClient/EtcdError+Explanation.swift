@@ -224,8 +224,8 @@ extension EtcdMethod {
 }
 
 extension GRPCStatus {
-  /// True if the call was cut off. A proxy that loses its member resets the call, or ends it without a status. So does
-  /// a server with TLS that shuts down.
+  /// True if the connection closed, or if the call was reset or ended without a status. The last two happen when a
+  /// proxy loses its member, or when a TLS server shuts down.
   var isBroken: Bool {
     switch origin {
     case .local(.connectionClosed, _): true
@@ -248,7 +248,7 @@ extension CallFacts {
   }
 
   /// Whether repeating the call could do harm. Calls of the Maintenance service, such as Defragment, are repeatable.
-  var isWrite: Bool { method.effect == .writes && method.service != RPCs.defragment.method.service }
+  var isWrite: Bool { method.effect == .writes && method.service != "etcdserverpb.Maintenance" }
 }
 
 extension Duration {

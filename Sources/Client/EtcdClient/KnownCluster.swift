@@ -11,8 +11,8 @@ import EtcdAPI
 package struct KnownCluster: Sendable {
   package let id: UInt64
   package private(set) var members: [Member] = []
-  /// The member that has listed the others.
-  private(set) var source: Member?
+  /// The member that returned the member list.
+  private(set) var reportingMember: Member?
   private var trustsAll = false
   private var proven: Set<String> = []
   private var memberIDsByEndpoint: [Endpoint: UInt64] = [:]
@@ -35,12 +35,12 @@ package struct KnownCluster: Sendable {
   ///   - trusted: the endpoint at which that member was reached; nil if the endpoint is not trusted.
   mutating func learn(_ members: [Member], from member: UInt64, at trusted: Endpoint?) {
     self.members = members.filter { !$0.isProxy }
-    source = self.members.first { $0.id == member }
+    reportingMember = self.members.first { $0.id == member }
     guard let trusted else { return }
     memberIDsByEndpoint[trusted] = member
-    guard let source else { return }
-    let wasReachedAtAdvertisedURL = source.clientUrls.contains { (try? Endpoint($0))?.address == trusted.address }
-    if wasReachedAtAdvertisedURL { trustsAll = true }
+    guard let reportingMember else { return }
+    let isAdvertised = reportingMember.clientUrls.contains { (try? Endpoint($0))?.address == trusted.address }
+    if isAdvertised { trustsAll = true }
   }
 
   /// The member that last responded at a trusted endpoint, which need not be an address that it advertises.
@@ -55,16 +55,16 @@ package struct KnownCluster: Sendable {
   /// True for a learner. Its ID depends on the time at which it was added, so no other cluster has the same ID.
   func hasUniqueID(_ memberID: UInt64) -> Bool { members.contains { $0.id == memberID && $0.isLearner } }
 
-  /// The voters' client URLs; empty for a cluster of one member.
+  /// The candidates for failover, which are the voters' client URLs; empty for a cluster of one member.
   var candidates: [String] { members.count > 1 ? members.filter { !$0.isLearner }.flatMap(\.clientUrls) : [] }
 
   func isMember(_ header: ResponseHeader) -> Bool {
     header.clusterID == id && members.contains { $0.id == header.memberID }
   }
 
-  /// True if a server with this header and member list belongs here. An initial member that is started again without
-  /// its data has the same IDs, but lists only itself.
-  package func isListed(_ list: [Member], by header: ResponseHeader) -> Bool {
+  /// True if a server with this header and member list belongs to this cluster. It must list another known member,
+  /// because an initial member that is restarted without its data has the same IDs, but lists only itself.
+  package func recognizes(_ list: [Member], from header: ResponseHeader) -> Bool {
     let others = members.filter { $0.id != header.memberID }
     guard header.clusterID == id, !list.isEmpty else { return false }
     return others.isEmpty || others.contains { other in list.contains { $0.id == other.id } }

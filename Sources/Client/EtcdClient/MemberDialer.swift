@@ -79,13 +79,13 @@ final class MemberDialer: Sendable {
 
   /// Whether an address may receive credentials, and take the place of the given endpoints.
   func trusts(_ endpoint: Endpoint) async -> Bool {
-    await examine(endpoint) { server in
+    await withTemporaryConnection(to: endpoint) { server in
       (try? await verify(server, among: allListings, needsTrust: true) { _ in }) != nil
     }
   }
 
-  /// Runs a check over a temporary connection. Returns false if the connection fails.
-  private func examine(_ endpoint: Endpoint, _ check: (ServerIdentity) async -> Bool) async -> Bool {
+  /// Returns the result of `check`, or false if the connection fails.
+  private func withTemporaryConnection(to endpoint: Endpoint, _ check: (ServerIdentity) async -> Bool) async -> Bool {
     guard let connection = try? await dialer.connect(to: endpoint) else { return false }
     defer { connection.close(graceful: false) }
     return await check(ServerIdentity(endpoint: endpoint, connection: connection, dialer: dialer))
@@ -102,26 +102,25 @@ final class MemberDialer: Sendable {
     return all
   }
 
-  // MARK: Verification
-
+  /// Throws unless the server has a member's IDs. With `needsTrust`, its address must also be trusted or become so.
   private func verify(
     _ server: ServerIdentity, among candidates: [Listing], needsTrust: Bool, progress: Progress
   ) async throws(ConnectionFailure) {
-    let (memberID, matches) = try await identify(server, among: candidates)
+    let (memberID, matches) = try await findMember(server, among: candidates)
     // Even without credentials, verify a server that claims to be the member that returned the list: all single members
     // with default flags share their IDs and advertise localhost. The real member always passes this check.
-    let claimsToBeSource = matches.contains { $0.source != nil && $0.cluster.source?.id == memberID }
+    let claimsToBeSource = matches.contains { $0.source != nil && $0.cluster.reportingMember?.id == memberID }
     guard needsTrust || claimsToBeSource else { return }
     let endpoint = server.endpoint
     if needsTrust, isDowngrade(endpoint) { throw .plaintext(at: endpoint) }
     if matches.contains(where: { $0.cluster.trusts(endpoint.text) || $0.cluster.hasUniqueID(memberID) }) { return }
     progress(.unproven(at: endpoint))
-    for listing in matches where await prove(server, against: listing) { return }
+    for listing in matches where await establishTrust(server, against: listing) { return }
     throw .unproven(at: endpoint)
   }
 
   /// - Returns: the server's member ID, and the listings that have this member; at least one.
-  private func identify(
+  private func findMember(
     _ server: ServerIdentity, among candidates: [Listing]
   ) async throws(ConnectionFailure) -> (memberID: UInt64, matches: [Listing]) {
     guard let header = try await server.header() else {
@@ -142,15 +141,15 @@ final class MemberDialer: Sendable {
     throw .otherCluster(id: header.clusterID)
   }
 
-  /// Tells a member from a server of another cluster with the same IDs, and remembers a success.
-  private func prove(_ server: ServerIdentity, against listing: Listing) async -> Bool {
+  /// Trusts the server's address if it is in sync with the listing's source, unlike another cluster with the same IDs.
+  private func establishTrust(_ server: ServerIdentity, against listing: Listing) async -> Bool {
     guard let source = listing.source else { return false }
     var isProven = await server.isInSync(with: source)
     // A member that is behind or cut off is never in sync. In that case, check that the source responds at its own
     // advertised address, which shows that the advertised addresses lead to the right servers from this machine.
-    for url in listing.cluster.source?.clientUrls ?? [] where !isProven && url != server.endpoint.text {
+    for url in listing.cluster.reportingMember?.clientUrls ?? [] where !isProven && url != server.endpoint.text {
       guard let advertised = try? Endpoint(url) else { continue }
-      isProven = await examine(advertised) { await $0.isInSync(with: source) }
+      isProven = await withTemporaryConnection(to: advertised) { await $0.isInSync(with: source) }
     }
     guard isProven else { return false }
     listings.withLock { listings in

@@ -28,7 +28,7 @@ extension TxnResponse {
   /// Field 3, length-delimited.
   private static let responsesTag: UInt64 = 3 << 3 | 2
 
-  /// Decodes a response, reusing the result of an operation whose bytes equal one of the last two distinct results. A
+  /// Decodes a response, caching the last two distinct operation results so that repeats aren't decoded again. A
   /// transaction's puts have identical results, as do its deletions, so this saves a sixth of an import's instructions.
   fileprivate init(_ buffer: ByteBuffer) throws {
     self.init()

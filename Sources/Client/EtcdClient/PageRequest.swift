@@ -24,8 +24,8 @@ struct PageRequest {
   /// Fetches the whole page, or throws. A truncated metrics page would wrongly suggest that the member lacks peers.
   ///
   /// The dial timeout limits both the time for connecting and each pause in the response.
-  func answer() async throws -> PageResponse {
-    let target = try dialer.tls.target(for: endpoint, over: .one)  // HTTP/1 rather than gRPC's HTTP/2.
+  func fetch() async throws -> PageResponse {
+    let target = try dialer.tls.target(for: endpoint, over: .http1)
     let head = HTTPRequestHead(
       version: .http1_0, method: .GET, uri: path,
       headers: ["Host": endpoint.authority, "Accept": "text/plain", "Accept-Encoding": "gzip"])

@@ -74,7 +74,8 @@ extension RemoteEtcd {
         } catch {
           guard error.code == .unavailable else { throw error }
           if error.connectionProblem == .refused { wasRefused = true }
-          if pinned == nil, wasRefused, let extendedDeadline = deadlineAfterStop(ofCallAt: callStart, timeout: timeout),
+          if pinned == nil, wasRefused,
+            let extendedDeadline = deadlineAllowingForShutdown(ofCallAt: callStart, timeout: timeout),
             extendedDeadline > deadline
           {
             deadline = extendedDeadline
@@ -194,7 +195,7 @@ extension RemoteEtcd {
     let failure = EtcdError(status, facts)
     switch failure.code {
     case .deadlineExceeded:
-      // Renew the token for the next call: a wiped cluster waits for an old token's Raft index instead of rejecting it.
+      // Renew the token for the next call, because a recreated cluster hangs on an old token instead of rejecting it.
       if authenticator.hasToken, let generation = authenticator.metadata?.generation {
         Task {
           try await logIn(after: generation, over: live, of: connector, until: .now + configuration.commandTimeout)

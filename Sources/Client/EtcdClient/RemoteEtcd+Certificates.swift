@@ -42,7 +42,7 @@ extension RemoteEtcd {
   }
 
   private func state(ofPort url: String, usesTLS: Bool, timeout: Duration) async -> PortState {
-    guard let target = try? dialer.tls.probe(of: Endpoint(url), usingTLS: usesTLS) else { return .silent }
+    guard let target = try? dialer.tls.probeTarget(for: Endpoint(url), usingTLS: usesTLS) else { return .silent }
     do throws(GRPCConnectionError) {
       try await GRPCConnection.connect(to: target, on: dialer.loop, timeout: timeout).close(graceful: false)
       return .open(nil)

@@ -19,7 +19,7 @@ extension RemoteEtcd {
   package func commandLine(ofMember id: UInt64, at url: String, within timeout: Duration) async -> [String]? {
     guard let endpoint = try? Endpoint(url) else { return nil }
     let request = PageRequest(path: "/debug/vars", dialer: dialer, endpoint: endpoint, deadline: .now + timeout)
-    guard let page = try? await request.answer().text,
+    guard let page = try? await request.fetch().text,
       let variables = try? JSONDecoder().decode(DebugVariables.self, from: Data(page.utf8)),
       UInt64(variables.raftStatus.id, radix: 16) == id
     else { return nil }

@@ -11,7 +11,7 @@ extension RemoteEtcd: LeaseRenewalSource {
     var isProxy: [String: Bool] = [:]
   }
 
-  /// Runs `body` while renewals share one open stream, which a server still serves after it has begun to shut down.
+  /// Keeps one renewal stream open during `body`, because a server that is shutting down still serves open streams.
   package func keepingRenewalStream(_ body: () async throws -> Void) async throws {
     renewals.withLock { $0.keeperCount += 1 }
     await openStreamInAdvance()
@@ -49,7 +49,9 @@ extension RemoteEtcd: LeaseRenewalSource {
   /// running while this client's renewal stream is open. That delay must not count against the call.
   ///
   /// - Returns: the deadline of a call that began at `start`, and whose connections were refused; nil for no change.
-  func deadlineAfterStop(ofCallAt start: ContinuousClock.Instant, timeout: Duration) -> ContinuousClock.Instant? {
+  func deadlineAllowingForShutdown(ofCallAt start: ContinuousClock.Instant, timeout: Duration)
+    -> ContinuousClock.Instant?
+  {
     // Don't extend a shortened timeout: it belongs to a probe, whose caller needs a prompt answer.
     guard timeout >= configuration.commandTimeout, let stream = renewals.withLock({ $0.stream }) else { return nil }
     return min(stream.lastOpen, start + Self.stopDelayMax) + timeout

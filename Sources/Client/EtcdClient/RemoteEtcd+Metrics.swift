@@ -16,7 +16,7 @@ extension RemoteEtcd: MetricsSource {
     do {
       let request = PageRequest(
         dialer: dialer, endpoint: endpoint, deadline: .now + commandTimeout, extendedDeadline: extendedDeadline)
-      return try await request.answer()
+      return try await request.fetch()
     } catch let error as EtcdError {
       throw error
     } catch let error as GRPCConnectionError {

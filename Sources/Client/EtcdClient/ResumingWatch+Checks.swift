@@ -78,10 +78,10 @@ extension ResumingWatch: RemoteWatch {
   func catchUp() async throws(EtcdError) {
     if let reason = outage.reportedReason { throw reason }
     guard let revision = try await readRevision() else { return }
-    // Follow the read, which went to another member if the watch's member has no leader.
+    // Move to the connection that served the read, because the read fails over if the watch's member has no leader.
     if let live = etcd.connector.live { move(to: live) }
     for pauses in 0..<Self.catchUpPausesMax {
-      await requestOwnProgress(unlessAfter: revision)
+      await requestOwnProgress(unlessPast: revision)
       let isCurrent = state.withLock { state in
         let isAssumedCurrent = !state.supportsProgressRequests && pauses > 0
         return state.isEstablished && (state.position.request.startRevision > revision || isAssumedCurrent)
@@ -92,7 +92,7 @@ extension ResumingWatch: RemoteWatch {
     throw outage.reportedReason ?? Self.stalled
   }
 
-  private func requestOwnProgress(unlessAfter revision: Int64 = .max) async {
+  private func requestOwnProgress(unlessPast revision: Int64 = .max) async {
     let stream: GRPCStream? = state.withLock { state in
       guard state.isEstablished, state.supportsProgressRequests, state.position.request.startRevision <= revision
       else { return nil }
@@ -176,7 +176,7 @@ extension ResumingWatch: RemoteWatch {
         drop(stream)
         throw error
       }
-      // Retry if a backlog delayed the read. Nothing reads the stream meanwhile, so flow control soon stops it.
+      // Retry if a backlog of events delayed the read. Flow control soon pauses them, as nothing consumes them yet.
       if error.code == .deadlineExceeded, await isConnectionBusy() { return try await verify(stream, created: created) }
       let isInDoubt = error.isUnavailableOrTimeout || state.withLock { $0.mark.isAhead(of: created.header) }
       if isInDoubt { return abandon(stream, because: error) }

@@ -49,7 +49,7 @@ final class ResumingWatch: Sendable {
   let state: Mutex<State>
   let observer = WatchStream.observer
   let outage: Outage
-  /// False if the server has to choose the watch's ID, and is known not to be a proxy.
+  /// True to request ``watchID``; false for kine, which has to choose the ID itself.
   private let choosesID: Bool
   private let splitsResponses = WatchStream.splitsLargeResponses
 
@@ -344,7 +344,7 @@ final class ResumingWatch: Sendable {
         do { try await Task.sleep(for: .milliseconds(25 << min(failures - 1, 6))) } catch { throw .cancelled }
       }
       let live = try await connection()
-      // Renew the token first: a wiped cluster waits for an old token's Raft index instead of rejecting it.
+      // Renew the token first, because a recreated cluster hangs on an old token instead of rejecting it.
       if etcd.authenticator.hasToken {
         try? await etcd.authenticator.renew(
           after: state.withLock { $0.generation }, over: live, timeout: etcd.configuration.commandTimeout)

@@ -65,7 +65,7 @@ struct ServerIdentity {
 
   /// The member, among these, whose ID appears in the server's metrics.
   func memberInMetrics(among members: [Member]) async -> Member? {
-    guard !members.isEmpty, let process = await process() else { return nil }
+    guard !members.isEmpty, let process = await processIdentity() else { return nil }
     return members.first { $0.id == process.memberID }
   }
 
@@ -82,7 +82,7 @@ struct ServerIdentity {
       // Check the earlier positions too, because the trusted server may only now have caught up with them.
       if positions.contains(where: { $0.lies(between: before, and: after) }) {
         if own.header.memberID == after.header.memberID, let isSame = await isSameProcess(as: trusted) { return isSame }
-        // Equal revisions prove nothing at revision 1, which every empty cluster has. The indexes must then be known.
+        // At revision 1, which every empty cluster has, accept the match only if the Raft indexes were compared too.
         return own.header.revision > 1 || (own.index != nil && after.index != nil)
       }
       try? await Task.sleep(for: Self.comparisonPause)
@@ -92,17 +92,17 @@ struct ServerIdentity {
 
   /// Whether both connections lead to one process, judging by its start time; nil if the metrics don't tell.
   private func isSameProcess(as other: ServerIdentity) async -> Bool? {
-    async let first = process()
-    async let second = other.process()
+    async let first = processIdentity()
+    async let second = other.processIdentity()
     // Compare the member IDs again, because a load balancer may have passed a request to another member.
     guard let own = await first, let theirs = await second, own.memberID == theirs.memberID, own.startTime != nil
     else { return nil }
     return own.startTime == theirs.startTime
   }
 
-  private func process() async -> (memberID: UInt64, startTime: Substring?)? {
+  private func processIdentity() async -> (memberID: UInt64, startTime: Substring?)? {
     let request = PageRequest(dialer: dialer, endpoint: endpoint, deadline: .now + timeout)
-    guard let lines = try? await request.answer().text.split(separator: "\n") else { return nil }
+    guard let lines = try? await request.fetch().text.split(separator: "\n") else { return nil }
     func text(after prefix: String) -> Substring? { lines.first { $0.hasPrefix(prefix) }?.dropFirst(prefix.count) }
     guard let digits = text(after: #"etcd_server_id{server_id=""#)?.prefix(while: \.isHexDigit),
       let memberID = UInt64(digits, radix: 16)

@@ -74,14 +74,14 @@ final class TLSSetup: Sendable {
 
   /// The protocol within TLS, by its name in ALPN.
   enum HTTPVersion: String {
-    case one = "http/1.1"
-    case two = "h2"
+    case http1 = "http/1.1"
+    case http2 = "h2"
   }
 
   /// Returns the address to connect to, with its TLS context if it uses TLS.
   ///
   /// - Throws: if the options' files can't be used, there are no CAs to trust, or the proxy is invalid.
-  func target(for endpoint: Endpoint, over http: HTTPVersion = .two) throws(EtcdError) -> GRPCTarget {
+  func target(for endpoint: Endpoint, over http: HTTPVersion = .http2) throws(EtcdError) -> GRPCTarget {
     var target = try plainTarget(for: endpoint)
     guard isUsed(for: endpoint) else { return target }
     let contents = try currentContents()
@@ -94,7 +94,7 @@ final class TLSSetup: Sendable {
       verifier?.remedyForHost =
         "connect to a host name that the certificate lists, or pass that name with --server-name"
     }
-    target.tls = TLSSide(http == .two ? contents.context : TLSSetup.makeContext(configuration), verifier: verifier)
+    target.tls = TLSSide(http == .http2 ? contents.context : TLSSetup.makeContext(configuration), verifier: verifier)
     target.serverHostname = nameToSend(to: endpoint)
     return target
   }
@@ -107,7 +107,7 @@ final class TLSSetup: Sendable {
 
   /// Like ``target(for:over:)``, but only to find out whether a server uses TLS, and with which certificate. The
   /// handshake ends when the server has shown it.
-  func probe(of endpoint: Endpoint, usingTLS: Bool) throws(EtcdError) -> GRPCTarget {
+  func probeTarget(for endpoint: Endpoint, usingTLS: Bool) throws(EtcdError) -> GRPCTarget {
     var target = try plainTarget(for: endpoint)
     if usingTLS {
       target.tls = TLSSetup.probingSide
@@ -156,7 +156,7 @@ final class TLSSetup: Sendable {
 
   private static func plainConfiguration() -> TLSConfiguration {
     var configuration = TLSConfiguration.client()
-    configuration.applicationProtocols = [HTTPVersion.two.rawValue]
+    configuration.applicationProtocols = [HTTPVersion.http2.rawValue]
     return configuration
   }
 

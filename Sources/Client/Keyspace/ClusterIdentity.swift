@@ -11,7 +11,7 @@ package struct ClusterIdentity: Sendable {
   private let sshHost: String?
   /// Identifies the etcd configuration on the SSH host from which the addresses are read.
   private var configuration: String?
-  /// True if all peer URLs are loopback addresses. The ID is derived from them, so it is not unique across machines.
+  /// True if all peer URLs are loopback addresses. Another machine may then derive the same cluster ID from them.
   private var isOnOneMachine = false
   /// The configuration's CA certificates, which tell apart clusters that were set up with the same addresses.
   private var authorities: Set<[UInt8]>
@@ -70,16 +70,15 @@ package struct ClusterIdentity: Sendable {
 
   /// True if `other` has never answered, and runs on an SSH host that also runs a member of this cluster.
   private func hasMember(onHostOf other: ClusterIdentity) -> Bool {
-    guard other.id == nil, let host = other.hostOfMember, sshHost != host, machines.contains(Self.machine(host)) else {
-      return false
-    }
-    guard let ownHost = hostOfMember else { return true }
+    guard other.id == nil, let host = other.sshHostRunningMember, sshHost != host, machines.contains(Self.machine(host))
+    else { return false }
+    guard let ownHost = sshHostRunningMember else { return true }
     // A matching name is evidence only if this cluster's own SSH host also appears in its member list.
     return machines.contains(Self.machine(ownHost))
   }
 
   /// The SSH host if a member runs on it; nil if it is only a jump host.
-  private var hostOfMember: String? {
+  private var sshHostRunningMember: String? {
     let runsMember = configuration != nil || reached.allSatisfy { Self.isLocal(String($0)) }
     return runsMember ? sshHost : nil
   }

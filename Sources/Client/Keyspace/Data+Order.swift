@@ -1,8 +1,8 @@
 import Essentials
 import Platform
 
-// The standard library's functions of these names go through `Data` byte by byte, which takes most of the time of
-// comparing many keys. The compiler chooses these overloads if both sides are `Data`.
+// These overloads use `memcmp`, because the standard library's versions read `Data` byte by byte, which is slow for
+// many keys. The compiler chooses these overloads if both sides are `Data`.
 extension Data {
   package func lexicographicallyPrecedes(_ other: Data) -> Bool {
     let order = compareSharedLength(with: other)

@@ -60,7 +60,7 @@ struct Configuration: Sendable, Equatable {
 
   private mutating func apply(_ change: RaftConfChangeSingle) throws(MembershipError) {
     let id = change.nodeID
-    // etcd sets the ID to 0 in an entry that it refused to apply.
+    // Skip ID 0, with which etcd marks an entry that it refused to apply.
     guard id != 0 else { return }
     switch change.type {
     case .confChangeAddNode:

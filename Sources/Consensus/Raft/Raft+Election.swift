@@ -25,7 +25,7 @@ extension Raft {
   public mutating func suspectLeader(_ member: UInt64) {
     guard role == .follower, leader == member else { return }
     leader = 0
-    ticksSinceElection = 0
+    electionElapsed = 0
     electionTimeout = 1 + Int(generator.next() % UInt64(max(1, settings.electionTicks / 2)))
   }
 
@@ -42,7 +42,7 @@ extension Raft {
     reset(term + 1)
     role = .candidate
     vote = id
-    ownVote = .unwritten
+    pendingOwnVote = .unwritten
     requestVotes(.msgVote, in: term, context: isTransfer ? Data(Self.transferContext) : Data())
   }
 
@@ -70,18 +70,18 @@ extension Raft {
       $0.reject = !isGranted
     }
     if isGranted && !isPreVote {
-      ticksSinceElection = 0
+      electionElapsed = 0
       vote = message.from
     }
-    // The candidate counts this member as a voter, even if this member's own configuration doesn't. With its newer log,
-    // this member may be the only one that can win an election, so it must be allowed to campaign.
+    // If this member's log is newer, let it campaign even as a non-voter, because it may be the only one that can win,
+    // and the request shows that the candidate counts it as a voter. This requires that it knows some voters.
     mayCampaignAsNonvoter = !isUpToDate && !configuration.voters.isEmpty
   }
 
   /// Breaks a tie between two pre-candidates that started in the same tick with equal logs: the higher ID wins. Without
   /// this rule both could become candidates and split the vote.
   private func winsTie(against rival: RaftMessage) -> Bool {
-    role == .preCandidate && ticksSinceElection == 0 && rival.from < id
+    role == .preCandidate && electionElapsed == 0 && rival.from < id
       && rival.index == log.lastIndex && rival.logTerm == log.lastTerm
   }
 
@@ -91,9 +91,9 @@ extension Raft {
     case .pending: break
     case .lost: becomeFollower(in: term)
     case .won where role == .preCandidate: becomeCandidate(isTransfer: false)
-    // Wait until this member's own vote is on disk, which clears `ownVote`. Otherwise it could crash, forget that vote
+    // Wait until this member's own vote is on disk. Otherwise it could crash, forget that vote
     // and win the same term again, with different entries at the same indices.
-    case .won: if ownVote == nil { becomeLeader() }
+    case .won: if pendingOwnVote == nil { becomeLeader() }
     }
   }
 

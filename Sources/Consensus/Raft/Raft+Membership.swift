@@ -7,7 +7,7 @@ extension Raft {
   /// - Returns: the new configuration. It stays as it was if this throws.
   public mutating func apply(_ change: RaftConfChangeV2) throws(MembershipError) -> RaftConfState {
     configuration = try configuration.applying(change)
-    isChangingMembership = true
+    isApplyingMembershipChange = true
     updateProgress()
     if role == .leader {
       // Fewer voters may turn what is already replicated into a majority.
@@ -21,12 +21,12 @@ extension Raft {
   /// Reports that the state has applied the entries up to an index.
   public mutating func applied(to index: UInt64) {
     log.apply(to: index)
-    isChangingMembership = false
+    isApplyingMembershipChange = false
     if hasDeferredTransfer { campaign(isTransfer: true) }
     // End the joint configuration as soon as the entry that began it is applied.
     if role == .leader, configuration.autoLeave, index >= pendingConfIndex {
       var entry = RaftEntry()
-      entry.type = .entryConfChangeV2
+      entry.type = .entryConfChangeV2  // An empty change means "leave the joint configuration".
       append([entry])
     }
   }

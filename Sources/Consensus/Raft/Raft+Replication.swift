@@ -20,8 +20,8 @@ extension Raft {
   private mutating func sendNext(to position: Int) -> Bool {
     let commit = log.committed
     // Send learners only committed entries. With more, a learner could have a longer log than any candidate after the
-    // leader crashed, and refuse its vote right after being promoted. An etcd learner that hasn't heard of its
-    // promotion wouldn't campaign either.
+    // leader crashed, and refuse to vote right after being promoted. Elections would then stall, because an etcd
+    // learner that hasn't heard of its promotion doesn't campaign itself.
     let end = progress[position].isLearner ? commit : log.lastIndex
     guard progress[position].needsMessage(lastIndex: end, committed: commit) else { return false }
     let previous = progress[position].next - 1
@@ -38,10 +38,10 @@ extension Raft {
     return true
   }
 
-  /// Sends a snapshot's metadata. The sender of the message adds the state, as of the last entry applied.
+  /// Sends a snapshot's metadata. The driver attaches the state, as of the last entry applied.
   private mutating func sendSnapshot(to position: Int) -> Bool {
     // Don't send a snapshot to a member that isn't responding, or while `confState` is ahead of the applied index.
-    guard progress[position].isActive, !isChangingMembership else { return false }
+    guard progress[position].isActive, !isApplyingMembershipChange else { return false }
     let index = log.applied
     guard let term = log.term(at: index), index > 0 else { return false }
     var metadata = RaftSnapshotMetadata()

@@ -43,7 +43,7 @@ extension Raft {
       // A member that hears from a leader ignores other candidates (thesis, 4.2.3), unless that leader asked for the
       // election.
       let isTransfer = message.context.elementsEqual(Self.transferContext)
-      let hasLeader = settings.checksQuorum && leader != 0 && ticksSinceElection < settings.electionTicks
+      let hasLeader = settings.checksQuorum && leader != 0 && electionElapsed < settings.electionTicks
       if hasLeader && !isTransfer { return false }
       if message.type == .msgVote { becomeFollower(in: message.term) }
     case .msgPreVoteResp where !message.reject:
@@ -72,7 +72,7 @@ extension Raft {
   private mutating func followSender(of message: RaftMessage) -> Bool {
     guard role != .leader else { return false }
     if role != .follower || leader != message.from { becomeFollower(in: term, leader: message.from) }
-    ticksSinceElection = 0
+    electionElapsed = 0
     return true
   }
 
@@ -81,17 +81,17 @@ extension Raft {
   /// Advances time by one tick, which lasts a heartbeat interval or less.
   public mutating func tick() {
     guard lostIndex == nil else { return }
-    ticksSinceElection += 1
+    electionElapsed += 1
     if role == .leader { return tickLeader() }
-    if ticksSinceElection >= electionTimeout, isPromotable {
-      ticksSinceElection = 0
+    if electionElapsed >= electionTimeout, isPromotable {
+      electionElapsed = 0
       campaign()
     }
   }
 
   private mutating func tickLeader() {
-    if ticksSinceElection >= settings.electionTicks {
-      ticksSinceElection = 0
+    if electionElapsed >= settings.electionTicks {
+      electionElapsed = 0
       if settings.checksQuorum { checkQuorum() }
       guard role == .leader else { return }
       // Abandon a leadership transfer that hasn't finished within an election timeout.

@@ -16,7 +16,7 @@ extension Raft {
     }
     guard member != transferee, configuration.voters.contains(member) else { return }
     transferee = member
-    ticksSinceElection = 0
+    electionElapsed = 0
     sendTimeoutNowIfCaughtUp()
     // Don't wait for a heartbeat to find the missing entries: the transfer must end within an election timeout.
     if let position = position(of: member) { progress[position].allowProbe() }

@@ -84,19 +84,19 @@ public struct Raft: Sendable {
   var log: RaftLog
   var configuration: Configuration
   /// Whether a membership entry is being applied: the configuration is then ahead of the state.
-  var isChangingMembership = false
+  var isApplyingMembershipChange = false
   /// The replication progress of every member, including this one, by ascending ID. Only a leader uses it.
   var progress: [Progress] = []
   var votes: [UInt64: Bool] = [:]
   /// Set until this member's vote for itself is durable; only then does it count.
-  var ownVote: OwnVote?
+  var pendingOwnVote: OwnVote?
   /// Whether a candidate with an older log has asked for this member's vote. It may then have to campaign, though its
   /// own configuration doesn't list it as a voter.
   var mayCampaignAsNonvoter = false
   /// Whether the leader asked this member to take over while it was still applying a membership change.
   var hasDeferredTransfer = false
 
-  var ticksSinceElection = 0
+  var electionElapsed = 0
   var ticksSinceHeartbeat = 0
   /// Ticks without a leader before this member campaigns. Random, drawn again in every term.
   var electionTimeout = 0
@@ -161,12 +161,12 @@ public struct Raft: Sendable {
       vote = 0
     }
     leader = 0
-    ticksSinceElection = 0
+    electionElapsed = 0
     ticksSinceHeartbeat = 0
     electionTimeout = settings.electionTicks + Int(generator.next() % UInt64(settings.electionTicks))
     transferee = 0
     votes = [:]
-    ownVote = nil
+    pendingOwnVote = nil
     mayCampaignAsNonvoter = false
     hasDeferredTransfer = false
     pendingConfIndex = 0

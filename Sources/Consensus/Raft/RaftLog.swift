@@ -12,9 +12,9 @@ struct RaftLog: Sendable {
   /// The last entry that was compacted, and its term; both 0 if there is none.
   private(set) var snapshotIndex: UInt64
   private(set) var snapshotTerm: UInt64
-  /// The entries, after `gap` empty ones left by compaction. Closing the gap each time would move the whole log.
+  /// The entries, after `clearedCount` empty ones left by compaction. Removing those each time is too slow.
   private var entries: [RaftEntry] = []
-  private var gap = 0
+  private var clearedCount = 0
 
   private(set) var committed: UInt64
   private(set) var applied: UInt64
@@ -50,8 +50,8 @@ struct RaftLog: Sendable {
   }
 
   var firstIndex: UInt64 { snapshotIndex + 1 }
-  var lastIndex: UInt64 { snapshotIndex + UInt64(entries.count - gap) }
-  var lastTerm: UInt64 { entries.count > gap ? entries[entries.count - 1].term : snapshotTerm }
+  var lastIndex: UInt64 { snapshotIndex + UInt64(entries.count - clearedCount) }
+  var lastTerm: UInt64 { entries.count > clearedCount ? entries[entries.count - 1].term : snapshotTerm }
 
   // MARK: Reading
 
@@ -63,7 +63,7 @@ struct RaftLog: Sendable {
   }
 
   subscript(index: UInt64) -> RaftEntry { entries[position(of: index)] }
-  private func position(of index: UInt64) -> Int { gap + Int(index - firstIndex) }
+  private func position(of index: UInt64) -> Int { clearedCount + Int(index - firstIndex) }
 
   /// Entries in a range of indices, cut to a number of bytes. The first entry is always included.
   func slice(from first: UInt64, through last: UInt64, byteLimit: Int) -> ArraySlice<RaftEntry> {
@@ -188,19 +188,19 @@ struct RaftLog: Sendable {
     precondition(index <= applied)
     snapshotTerm = self[index].term
     let end = position(of: index) + 1
-    for position in gap..<end { entries[position] = RaftEntry() }
-    gap = end
+    for position in clearedCount..<end { entries[position] = RaftEntry() }
+    clearedCount = end
     snapshotIndex = index
-    if gap * 2 >= entries.count {
-      entries.removeFirst(gap)
-      gap = 0
+    if clearedCount * 2 >= entries.count {
+      entries.removeFirst(clearedCount)
+      clearedCount = 0
     }
   }
 
   /// Replaces the log by a snapshot, which must become durable before later entries.
   mutating func restore(_ metadata: RaftSnapshotMetadata) {
     entries = []
-    gap = 0
+    clearedCount = 0
     snapshotIndex = metadata.index
     snapshotTerm = metadata.term
     committed = metadata.index

@@ -74,7 +74,7 @@ extension Raft {
       outgoing.lastTicket += 1
       ready.ticket = outgoing.lastTicket
       log.beginWrite(outgoing.lastTicket)
-      if case .unwritten? = ownVote { ownVote = .writing(ticket: outgoing.lastTicket) }
+      if case .unwritten? = pendingOwnVote { pendingOwnVote = .writing(ticket: outgoing.lastTicket) }
     }
     ready.messagesAfterWrite = outgoing.messagesAfterWrite
     ready.committed = Array(log.takeNextCommitted(byteLimit: settings.appliedBytes))
@@ -91,8 +91,8 @@ extension Raft {
   /// Reports that a write, and all before it, is durable.
   public mutating func persisted(_ ticket: UInt64) {
     log.endWrite(ticket)
-    if case .writing(let needed)? = ownVote, needed <= ticket {
-      ownVote = nil
+    if case .writing(let needed)? = pendingOwnVote, needed <= ticket {
+      pendingOwnVote = nil
       countVote(of: id, isGranted: true)
     }
     if role == .leader { acknowledgeOwnEntries() }

@@ -4,7 +4,7 @@ import Raft
 
 /// Reads that wait until the state is recent enough.
 ///
-///     new  --ask-->  asked [context: readers]  --confirm-->  confirmed [index: readers]  --applied-->  answered
+///     unasked  --ask-->  asked [context: readers]  --confirm-->  confirmed [index: readers]  --applied-->  answered
 ///
 /// The leader's response to a read-index request also confirms the readers of all earlier requests. A retry is
 /// therefore just a new request, and a late response to the original request still counts.
@@ -20,7 +20,7 @@ struct PendingReads<Reader: Sendable>: Sendable {
     var time: Int
   }
 
-  private var new: [Batch] = []
+  private var unasked: [Batch] = []
   private var asked: [Asked] = []
   private var confirmed: [(index: UInt64, batches: [Batch])] = []
   private let member: UInt64
@@ -33,22 +33,22 @@ struct PendingReads<Reader: Sendable>: Sendable {
     requestNumber = seed
   }
 
-  mutating func add(_ readers: [Reader], due: Int) { new.append(Batch(readers: readers, due: due)) }
+  mutating func add(_ readers: [Reader], due: Int) { unasked.append(Batch(readers: readers, due: due)) }
 
   /// The context of a new read-index request for all new readers; nil if there are none and no retry is due.
   mutating func ask(at now: Int, term: UInt64) -> ReadContext? {
     if term != self.term {
       // Ask again for all readers, because requests from an earlier term may never be answered.
       self.term = term
-      forgetUnconfirmed()
+      requeueUnconfirmed()
     }
-    if new.isEmpty, !isRetryDue { return nil }
+    if unasked.isEmpty, !isRetryDue { return nil }
     isRetryDue = false
     requestNumber &+= 1
     var context = Data(capacity: 16)
     for part in [member, requestNumber] { withUnsafeBytes(of: part.bigEndian) { context.append(contentsOf: $0) } }
-    asked.append(Asked(context: context, batches: new, time: now))
-    new = []
+    asked.append(Asked(context: context, batches: unasked, time: now))
+    unasked = []
     return context
   }
 
@@ -63,13 +63,13 @@ struct PendingReads<Reader: Sendable>: Sendable {
     if confirmed.isEmpty { return [] }
     let ready = confirmed.filter { $0.index <= index }
     if !ready.isEmpty { confirmed.removeAll { $0.index <= index } }
-    // Closures, because a key path into a generic type is built anew at each call.
+    // Use closures, because a key path into a generic type is built anew at each call.
     return ready.flatMap { $0.batches }.flatMap { $0.readers }
   }
 
   /// Returns reads that the leader hasn't confirmed to the queue, so that they are asked for again.
-  mutating func forgetUnconfirmed() {
-    new = asked.flatMap { $0.batches } + new
+  mutating func requeueUnconfirmed() {
+    unasked = asked.flatMap { $0.batches } + unasked
     asked = []
     isRetryDue = false
   }
@@ -88,7 +88,7 @@ struct PendingReads<Reader: Sendable>: Sendable {
       expired += batches.filter { all || $0.due <= now }.flatMap { $0.readers }
       batches.removeAll { all || $0.due <= now }
     }
-    takeExpired(&new)
+    takeExpired(&unasked)
     for index in asked.indices { takeExpired(&asked[index].batches) }
     for index in confirmed.indices { takeExpired(&confirmed[index].batches) }
     confirmed.removeAll(where: \.batches.isEmpty)

@@ -72,7 +72,7 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
     let request = placed[head].requests.removeFirst()
     placed[head].nextIndex += 1
     let isOurs = placed[head].term == term
-    if placed[head].requests.isEmpty { dropFirst() }
+    if placed[head].requests.isEmpty { dropFirstBatch() }
     return isOurs ? .request(request) : .lost(request)
   }
 
@@ -104,7 +104,7 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
       placed[head].requests.removeFirst(count)
       placed[head].nextIndex += UInt64(count)
       if !placed[head].requests.isEmpty { break }
-      dropFirst()
+      dropFirstBatch()
     }
     return forgotten
   }
@@ -117,12 +117,12 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
     if !expired.isEmpty { held.removeAll { $0.due <= now } }
     while head < placed.count, placed[head].due <= now {
       expired += placed[head].requests
-      dropFirst()
+      dropFirstBatch()
     }
     return expired + takeForwarded { $0.due <= now }
   }
 
-  private mutating func dropFirst() {
+  private mutating func dropFirstBatch() {
     head += 1
     if head == placed.count {
       placed.removeAll(keepingCapacity: true)

@@ -97,7 +97,7 @@ extension Replica {
     if raft.voters == [raft.id] {
       raft.campaign()
     } else if raft.settings.hasPreVote {
-      // No leader is known yet (ID 0), so this only shortens the election timeout.
+      // Shorten the first election timeout by suspecting the current leader, which is still 0 (none).
       raft.suspectLeader(0)
     }
   }
@@ -123,7 +123,7 @@ extension Replica {
     if !refused.isEmpty { refusals.append(.refuse(refused, reason)) }
   }
 
-  mutating func take(_ entry: RaftEntry) -> Request? {
+  mutating func takeRequest(for entry: RaftEntry) -> Request? {
     switch requests.take(entry.index, term: entry.term) {
     case .none: return nil
     case .request(let request): return request
@@ -136,6 +136,6 @@ extension Replica {
   /// Asks the leader to confirm all waiting reads at once.
   mutating func askForReads() {
     guard raft.leader != 0, let context = reads.ask(at: now, term: raft.term) else { return }
-    do throws(ProposalError) { try raft.read(context) } catch { reads.forgetUnconfirmed() }
+    do throws(ProposalError) { try raft.read(context) } catch { reads.requeueUnconfirmed() }
   }
 }

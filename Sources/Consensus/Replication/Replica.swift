@@ -53,9 +53,9 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
   private struct Step: Sendable {
     var effect: Effect
     /// The report to Raft once the effect is carried out.
-    var end = End.nothing
+    var report = Report.nothing
 
-    enum End: Sendable {
+    enum Report: Sendable {
       case nothing
       case written(ticket: UInt64)
       case applied([RaftEntry])
@@ -72,7 +72,7 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
   /// The next effect; nil if there is none for now. Calling it reports that the previous effect is done.
   public mutating func next() -> Effect? {
     if position > 0 {
-      switch steps[position - 1].end {
+      switch steps[position - 1].report {
       case .nothing: break
       case .written(let ticket): raft.persisted(ticket)
       case .applied(let entries):
@@ -83,7 +83,7 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
     }
     if position == steps.count {
       position = 0
-      steps = nextSteps()
+      steps = makeNextSteps()
       if steps.isEmpty { return nil }
     }
     position += 1
@@ -110,7 +110,7 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
     return dropped
   }
 
-  private mutating func nextSteps() -> [Step] {
+  private mutating func makeNextSteps() -> [Step] {
     proposeHeld()
     askForReads()
     var steps: [Step] = []
@@ -121,14 +121,13 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
       }
       if !ready.messages.isEmpty { steps.append(Step(effect: .send(ready.messages))) }
       if let ticket = ready.ticket {
-        steps.append(
-          Step(
-            effect: .write(ready.entries, ready.hardState, needsSync: ready.needsSync), end: .written(ticket: ticket)))
+        let write = Effect.write(ready.entries, ready.hardState, needsSync: ready.needsSync)
+        steps.append(Step(effect: write, report: .written(ticket: ticket)))
       }
       if !ready.messagesAfterWrite.isEmpty { steps.append(Step(effect: .send(ready.messagesAfterWrite))) }
       if !ready.committed.isEmpty {
-        let committed = ready.committed.map { Committed(entry: $0, request: take($0)) }
-        steps.append(Step(effect: .apply(committed), end: .applied(ready.committed)))
+        let committed = ready.committed.map { Committed(entry: $0, request: takeRequest(for: $0)) }
+        steps.append(Step(effect: .apply(committed), report: .applied(ready.committed)))
       }
       for read in ready.reads { reads.confirm(read) }
     }

@@ -83,7 +83,7 @@ final class ClusterRegistry: Sendable {
   func takeNode(_ name: String) -> NodeProcess? {
     change { state in
       guard let index = state.slots.firstIndex(where: { $0.name == name }) else { return nil }
-      state.timeline.resign(name, in: .max)
+      state.timeline.resign(name, in: .max)  // It no longer leads, whatever the term.
       state.slots[index].isPaused = false
       return state.slots[index].process.take()
     }
@@ -111,7 +111,7 @@ final class ClusterRegistry: Sendable {
         if read(\.quorum) != quorum { done(.success(())) }
       }
     } catch {
-      guard error == .quorumChanged else { throw error }
+      guard error == .quorumChanged else { throw error }  // `updateQuorum` wakes waiters with this error.
     }
   }
 

@@ -111,7 +111,7 @@ final class ClusterWatch: Sendable {
       case .last(let response), .refused(let response):
         cancel()
         return response
-      case .reopen: throw .cutOff
+      case .reopen: throw .cutOff  // This error makes `next()` fail over.
       case .nothing: return nil
       }
     case .nothing:

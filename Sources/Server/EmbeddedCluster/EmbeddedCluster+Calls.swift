@@ -36,7 +36,7 @@ extension EmbeddedCluster {
         guard decision == .again, runtime.now < deadline else {
           throw explained(error, mayHaveEffect: !isUnsent && method.retryPolicy == .writeOnce)
         }
-        try await pause()
+        try await sleepBeforeRetry()
       }
     }
   }
@@ -104,7 +104,7 @@ extension EmbeddedCluster {
     }
   }
 
-  private func pause() async throws(EtcdError) {
+  private func sleepBeforeRetry() async throws(EtcdError) {
     do { try await Task.sleep(for: RetryPolicy.pause) } catch { throw .cancelled }
   }
 

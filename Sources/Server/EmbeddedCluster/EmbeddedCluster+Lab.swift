@@ -102,7 +102,7 @@ extension EmbeddedCluster: Lab {
   /// Called when a node has stopped by itself, with the reason.
   func nodeDidStop(_ name: String, _ error: EtcdError) {
     let id = registry.read { $0[name]?.memberID }
-    runtime.run(on: .reads) { [self] in
+    runtime.run(on: .reads) { [self] in  // Continue on a background thread.
       let current = registry.read { $0[name]?.memberID }
       // Do nothing if a new member has taken the name meanwhile.
       if id != nil, current != id { return }
@@ -143,7 +143,7 @@ extension EmbeddedCluster: Lab {
     }
     if slot != nil {
       try checkHasData(name)
-      return try await start(name, .alone)  // A node that has data ignores the bootstrap mode.
+      return try await recordAndLaunch(name, .alone)  // A node that has data ignores the bootstrap mode.
     }
 
     guard let member = registry.read({ $0.membership.unstarted(for: name) }) else {
@@ -166,7 +166,7 @@ extension EmbeddedCluster: Lab {
       return (state.membership.members, state.slots.map(\.name))
     }
     do throws(EtcdError) {
-      try await start(name, .joining(clusterID: clusterID, members: members), peerURLs: member.peerUrls)
+      try await recordAndLaunch(name, .joining(clusterID: clusterID, members: members), peerURLs: member.peerUrls)
       try folder.setNames(names)
     } catch {
       registry.change { state in state.slots.removeAll { $0.name == name } }
@@ -184,7 +184,9 @@ extension EmbeddedCluster: Lab {
       run: ["member replace \(name)"])
   }
 
-  private func start(_ name: String, _ bootstrap: ClusterBootstrap, peerURLs: [String]? = nil) async throws(EtcdError) {
+  private func recordAndLaunch(_ name: String, _ bootstrap: ClusterBootstrap, peerURLs: [String]? = nil)
+    async throws(EtcdError)
+  {
     registry.record(.done(.start(name)))
     do throws(EtcdError) { try await launch(name, bootstrap, peerURLs: peerURLs) } catch {
       registry.record(.failed(name, reason: error.message))

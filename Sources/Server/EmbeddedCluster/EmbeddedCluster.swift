@@ -92,7 +92,7 @@ public final class EmbeddedCluster: Sendable {
     let names = members.map(\.name)
     // Refuse invalid settings before creating anything.
     for number in names.indices { _ = try configuration.listenURLs(number) }
-    // Take the closure out of the configuration, so that the cluster doesn't retain its copy of the data.
+    // Take the closure out of the configuration, so that the data it captures is freed after the restore.
     if let restore = configuration.restore.take() {
       guard isNew else {
         throw EtcdError(
@@ -136,7 +136,7 @@ public final class EmbeddedCluster: Sendable {
     var node = configuration.node.embedded(in: "\(folder.path)/\(name)", clientURLs: urls)
     node.name = name
     node.peerURLs = peerURLs ?? InitialMember(named: name).peerURLs
-    // Set the URLs again, because a member without ports must not advertise the default URL, as a single node does.
+    // `embedded` replaces an empty list with the default URL. Undo that: a member without ports must advertise none.
     node.clientURLs = urls
     node.publishesAttributes = true
     node.bootstrap = bootstrap

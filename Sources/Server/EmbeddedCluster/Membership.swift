@@ -38,7 +38,7 @@ struct Membership: Sendable {
   /// The member that a node called `name` becomes when it starts: the one added under that name, or else the only one
   /// without a name.
   func unstarted(for name: String) -> Member? {
-    let unstarted = members.filter(\.name.isEmpty)
+    let unstarted = members.filter(\.name.isEmpty)  // A member publishes its name when it starts.
     if let named = unstarted.first(where: { names[$0.id] == name }) { return named }
     let unnamed = unstarted.filter { names[$0.id] == nil }
     return unnamed.count == 1 ? unnamed[0] : nil

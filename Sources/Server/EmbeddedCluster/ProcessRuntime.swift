@@ -9,7 +9,7 @@ import Synchronization
 ///
 /// Work in progress is always completed.
 final class ProcessRuntime: NodeRuntime {
-  private enum Condition {
+  private enum RunState {
     case running
     case paused([@Sendable () -> Void])
     case ended
@@ -24,7 +24,7 @@ final class ProcessRuntime: NodeRuntime {
   }
 
   private let runtime: any NodeRuntime
-  private let condition = Mutex(Condition.running)
+  private let runState = Mutex(RunState.running)
   private let callerState = Mutex(CallerState.none)
 
   init(_ runtime: any NodeRuntime) { self.runtime = runtime }
@@ -76,16 +76,16 @@ final class ProcessRuntime: NodeRuntime {
   }
 
   func pause() {
-    condition.withLock { condition in
-      if case .running = condition { condition = .paused([]) }
+    runState.withLock { runState in
+      if case .running = runState { runState = .paused([]) }
     }
   }
 
   func resume() {
     while true {  // Stay paused until no work is held, so that new work can't overtake it.
-      let held = condition.withLock { condition -> [@Sendable () -> Void] in
-        guard case .paused(let held) = condition else { return [] }
-        condition = held.isEmpty ? .running : .paused([])
+      let held = runState.withLock { runState -> [@Sendable () -> Void] in
+        guard case .paused(let held) = runState else { return [] }
+        runState = held.isEmpty ? .running : .paused([])
         return held
       }
       if held.isEmpty { return }
@@ -93,18 +93,18 @@ final class ProcessRuntime: NodeRuntime {
     }
   }
 
-  func end() { condition.withLock { $0 = .ended } }
+  func end() { runState.withLock { $0 = .ended } }
 
-  var isEnded: Bool { condition.withLock { if case .ended = $0 { true } else { false } } }
+  var isEnded: Bool { runState.withLock { if case .ended = $0 { true } else { false } } }
 
   /// Runs `work` now if the process is running. If it is paused, saves `onResume` to be called instead.
   private func runOrHold(_ work: @Sendable () -> Void, onResume: @escaping @Sendable () -> Void) {
-    let isRunning = condition.withLock { condition -> Bool in
-      switch condition {
+    let isRunning = runState.withLock { runState -> Bool in
+      switch runState {
       case .running: return true
       case .paused(var held):
         held.append(onResume)
-        condition = .paused(held)
+        runState = .paused(held)
         return false
       case .ended: return false
       }

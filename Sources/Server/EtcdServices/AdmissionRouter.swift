@@ -39,7 +39,7 @@ public final class AdmissionRouter: CallRouter {
     if let token = call.token { awaitLogin(of: token, for: call) }
     if demandsLeader, Self.streams.contains(call.path) { watchLeader(for: call) }
     let isRangeAtLearner = raftStatus.isLearner && call.path == RPCs.range.path
-    return isRangeAtLearner ? LearnersRange(call, receiver) : receiver
+    return isRangeAtLearner ? LearnerRangeCall(call, receiver) : receiver
   }
 
   /// Holds the client's messages until this member can identify the client.
@@ -71,7 +71,7 @@ public final class AdmissionRouter: CallRouter {
 }
 
 /// A Range call at a learner, which lags behind and so answers only serializable reads.
-private final class LearnersRange: CallReceiver {
+private final class LearnerRangeCall: CallReceiver {
   private let call: ServerCall
   private let receiver: any CallReceiver
 

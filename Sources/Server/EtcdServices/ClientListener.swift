@@ -38,7 +38,6 @@ public struct ClientListener: Sendable {
         whenFull: whenFull))
   }
 
-  /// The address of the port.
   public var address: SocketAddress { listener.address }
   public var port: Int? { listener.port }
 

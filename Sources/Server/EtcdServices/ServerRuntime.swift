@@ -49,8 +49,8 @@ public final class ServerRuntime: NodeRuntime {
     guard lane == .commit, let commitThread = Self.commitThread else { return threads.run(on: lane, work) }
     // Commit on the event loop only if its stack can hold deeply nested entries, no commit is already running there,
     // the caller is on the only connection's loop, and the disk hasn't been slow recently.
-    guard ThreadStack.isDefaultLarge, !commitMustYield, let loop = connections.onlyLoop, loop.inEventLoop,
-      now >= slowUntil.withLock({ $0 })
+    guard ThreadStack.isDefaultLarge, !isCommittingOnLoop.load(ordering: .relaxed),
+      let loop = connections.onlyLoop, loop.inEventLoop, now >= slowUntil.withLock({ $0 })
     else { return commitThread.submit(work) }
     // Defer the work, so that all requests that the loop has just read join the same batch.
     loop.execute { [self] in

@@ -61,10 +61,10 @@ final class HTTPCaller {
     let pending = PendingCall(then)
     pending.timer = dialer.loop.assumeIsolated().scheduleTask(in: timeout) { pending.giveUp() }
     queues[url.text, default: Queue()].waiting.append((request, pending))
-    startWaiting(for: url)
+    startQueuedRequests(for: url)
   }
 
-  private func startWaiting(for url: EtcdURL) {
+  private func startQueuedRequests(for url: EtcdURL) {
     while let running = queues[url.text]?.running, running < maxRunning {
       guard let next = queues[url.text]?.waiting.popFirst() else { break }
       if isClosed { next.pending.receiveEnd(.closed) }
@@ -73,7 +73,7 @@ final class HTTPCaller {
       next.pending.whenReleased = { [self] in
         queues[url.text]?.running -= 1
         // Deferred, because requests that fail at once would otherwise recurse through the whole queue.
-        dialer.loop.assumeIsolated().execute { self.startWaiting(for: url) }
+        dialer.loop.assumeIsolated().execute { self.startQueuedRequests(for: url) }
       }
       start(next.request, url, next.pending)
     }

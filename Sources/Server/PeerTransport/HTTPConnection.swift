@@ -12,13 +12,13 @@ protocol ResponseReceiver: AnyObject {
   func receive(_ head: HTTPResponseHead)
   func receive(_ part: ByteBuffer)
   /// Called at the end of each batch of reads from the socket, like NIO's `channelReadComplete`.
-  func receivedAllForNow()
+  func readBatchEnded()
   /// Called once, at the end. Without a failure, the response is complete.
   func receiveEnd(_ failure: PeerFailure?)
 }
 
 extension ResponseReceiver {
-  func receivedAllForNow() {}
+  func readBatchEnded() {}
 }
 
 /// An HTTP/1.1 connection to another member, for one request after another. Used on its event loop only.
@@ -114,7 +114,7 @@ final class HTTPConnection: ChannelInboundHandler {
   }
 
   func channelReadComplete(context: ChannelHandlerContext) {
-    if case .requesting(let receiver) = state { receiver.receivedAllForNow() }
+    if case .requesting(let receiver) = state { receiver.readBatchEnded() }
   }
 
   // MARK: The connection

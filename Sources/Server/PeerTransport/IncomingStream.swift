@@ -105,7 +105,7 @@ final class IncomingStream: ResponseReceiver {
     if received.readableBytes == 0 { received = part } else { received.writeImmutableBuffer(part) }
   }
 
-  func receivedAllForNow() {
+  func readBatchEnded() {
     lastHeard = .now()
     guard isOpen, received.readableBytes > 0 else { return }
     let sizeBeforeDecoding = received.readableBytes

@@ -43,7 +43,7 @@ final class MessagePosts {
       guard let self, !context.isClosed else { return }
       inFlightCount -= 1
       switch result {
-      case .success(let response) where response.status == 204: member.posted(size: size)
+      case .success(let response) where response.status == 204: member.countSentBytes(size)
       case .success(let response) where response.status == 403: member.handleOwnRemoval()  // This node was removed.
       case .success(let response):
         failed(url, PeerFailure("the peer responded with HTTP status \(response.status): \(response.text)"))

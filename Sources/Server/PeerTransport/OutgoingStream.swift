@@ -16,7 +16,7 @@ final class OutgoingStream {
   private let exchange: HTTPExchange
   /// How long the socket may stay unwritable before the stream is aborted.
   private let timeout: TimeAmount
-  private let sentBytes: (Int) -> Void
+  private let countSentBytes: (Int) -> Void
   private var encoder: StreamEncoder
   private var buffer = ByteBuffer()
   private var waiting = CircularBuffer<RaftMessage>()
@@ -28,13 +28,13 @@ final class OutgoingStream {
 
   /// - Parameter exchange: the request for the stream, whose response head has already been sent.
   init(
-    _ kind: StreamKind, _ exchange: HTTPExchange, timeout: TimeAmount, sentBytes: @escaping (Int) -> Void,
+    _ kind: StreamKind, _ exchange: HTTPExchange, timeout: TimeAmount, countSentBytes: @escaping (Int) -> Void,
     whenEnded: @escaping () -> Void
   ) {
     self.kind = kind
     self.exchange = exchange
     self.timeout = timeout
-    self.sentBytes = sentBytes
+    self.countSentBytes = countSentBytes
     self.whenEnded = whenEnded
     encoder = StreamEncoder(kind)
     exchange.onWritable = { [weak self] in self?.becameWritable() }
@@ -57,7 +57,7 @@ final class OutgoingStream {
 
   func flush() {
     guard buffer.readableBytes > 0 else { return }
-    sentBytes(buffer.readableBytes)
+    countSentBytes(buffer.readableBytes)
     exchange.write(buffer)
     buffer = ByteBuffer()
     if !exchange.isWritable, blockedSince == nil { blockedSince = .now() }

@@ -65,7 +65,7 @@ extension PeerConnections {
     node.answer(question) { result in
       loop.execute {
         do throws(PeerQuestion.Refusal) {
-          let (type, content) = try question.respond(result)
+          let (type, content) = try question.encode(result)
           bound.value.respond(status: 200, headers: headers + [("Content-Type", type)], body: content)
         } catch {
           bound.value.refuse(error.status, error.text, headers)
@@ -99,7 +99,7 @@ extension PeerConnections {
     }
     guard message.to == context.identity.memberID else {
       context.warn("rejected Raft message to mismatch member", of: hexadecimal(message.from), [:])
-      return exchange.refuse(412, PeerIdentity.otherReceiver, [clusterHeader])
+      return exchange.refuse(412, PeerIdentity.wrongIDText, [clusterHeader])
     }
     guard let node = context.node, !refuseIfRemoved(message.from, node, exchange) else { return }
     context.metrics.receivedBytes[hexadecimal(message.from)].add(request.body.readableBytes)
@@ -153,7 +153,7 @@ extension PeerConnections {
       context.warn(
         "ignored streaming request; ID mismatch", of: hexadecimal(sender),
         ["remote-peer-id-header": "\(request.header("x-raft-to") ?? "")"])
-      return exchange.refuse(412, PeerIdentity.otherReceiver, headers)
+      return exchange.refuse(412, PeerIdentity.wrongIDText, headers)
     }
     exchange.respond(status: 200, headers: headers)
     remote.attach(kind, exchange)

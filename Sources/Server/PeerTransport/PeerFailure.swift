@@ -9,13 +9,13 @@ import TransportSecurity
 struct PeerFailure: Error, Equatable, CustomStringConvertible {
   var description: String
   /// Whether the peer's host refused the connection because no process listens there.
-  var isRefusal: Bool
+  var isConnectionRefused: Bool
   /// True if this member refused the other member's certificate.
   var isAboutCertificate = false
 
-  init(_ description: String, isRefusal: Bool = false) {
+  init(_ description: String, isConnectionRefused: Bool = false) {
     self.description = description
-    self.isRefusal = isRefusal
+    self.isConnectionRefused = isConnectionRefused
   }
 
   static let closed = PeerFailure("the connection was closed")
@@ -32,7 +32,7 @@ struct PeerFailure: Error, Equatable, CustomStringConvertible {
       }
     case let error as IOError:
       let text = String(cString: strerror(error.errnoCode)).lowercased()
-      self.init(text, isRefusal: error.errnoCode == ECONNREFUSED)
+      self.init(text, isConnectionRefused: error.errnoCode == ECONNREFUSED)
     case ChannelError.connectTimeout: self.init("the connection attempt timed out")
     case let refusal as CertificateRefusal:
       self.init("\(refusal.cause); \(refusal.remedy)")

@@ -17,7 +17,7 @@ struct PeerIdentity: Sendable {
 
   /// The error text for a message that is addressed to another member ID, as when this member has taken over a URL.
   /// Without the refusal, the sender would attribute this member's answers to the URL's previous owner.
-  static let otherReceiver = "to field mismatch"
+  static let wrongIDText = "to field mismatch"
 
   /// The oldest cluster version that this member supports, as in etcd 3.
   private static let minClusterVersion = "3.0.0"

@@ -45,7 +45,7 @@ public final class PeerNetwork: Sendable {
   /// The node's connections, while there is a node.
   private let connections: NIOLoopBoundBox<PeerConnections?>
 
-  /// - Throws: names the files of invalid certificates.
+  /// - Throws: if a certificate is invalid. The error names its file.
   public init(_ configuration: Configuration) throws(EtcdError) {
     self.configuration = configuration
     tls = try configuration.tls.map { settings throws(EtcdError) in
@@ -88,9 +88,9 @@ public final class PeerNetwork: Sendable {
   }
 
   /// Creates a node's links to the other members. Pass this function as ``NodeEnvironment/connect``.
-  public func connect(_ node: any NetworkNode, _ identity: LogMetadata) -> any PeerLinks {
+  public func connect(_ node: any NetworkNode, _ metadata: LogMetadata) -> any PeerLinks {
     let identity = PeerIdentity(
-      clusterID: identity.clusterID, memberID: identity.nodeID, peerURLs: configuration.peerURLs)
+      clusterID: metadata.clusterID, memberID: metadata.nodeID, peerURLs: configuration.peerURLs)
     let times = ConnectionTimes()
     let links = EventLoopPeerLinks(loop, times)
     loop.execute { [self] in

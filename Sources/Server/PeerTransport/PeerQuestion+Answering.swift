@@ -59,7 +59,7 @@ extension PeerQuestion {
   }
 
   /// Encodes the node's answer as a content type and a body.
-  func respond(_ result: Result<PeerAnswer, EtcdError>) throws(Refusal) -> (contentType: String, content: ByteBuffer) {
+  func encode(_ result: Result<PeerAnswer, EtcdError>) throws(Refusal) -> (contentType: String, content: ByteBuffer) {
     let answer: PeerAnswer
     do throws(EtcdError) { answer = try result.get() } catch { throw refusal(for: error) }
     switch answer {

@@ -120,8 +120,8 @@ private struct VersionsAnswer: Decodable {
 }
 
 extension HTTPCaller {
-  /// Tries a member's URLs in order until it answers. Older releases answer members of any cluster, so the answer's
-  /// cluster is checked, too.
+  /// Tries a member's URLs in order until it answers. An answer from another cluster counts as a failure; older
+  /// releases send one instead of refusing the question.
   ///
   /// `failures` collects the errors of the URLs tried so far. `then` is called once, by the deadline.
   func ask(

@@ -19,7 +19,7 @@ final class RemoteMember {
   private var outgoing: [StreamKind: OutgoingStream] = [:]
   private var incoming: [IncomingStream] = []
   private lazy var posts = MessagePosts(to: self, context)
-  private var prober: Scheduled<Void>?
+  private var probeTimer: Scheduled<Void>?
 
   private var lastFailure = PeerFailure.silent
   /// URLs at which no process listens any more.
@@ -48,11 +48,11 @@ final class RemoteMember {
     isMember = true
     incoming = StreamKind.allCases.map { IncomingStream($0, of: self, context) }
     for stream in incoming { stream.dial() }
-    probe()
+    scheduleProbe()
   }
 
   func stop() {
-    prober?.cancel()
+    probeTimer?.cancel()
     for stream in incoming { stream.stop() }
     for stream in outgoing.values { stream.end() }
     incoming = []
@@ -88,7 +88,7 @@ final class RemoteMember {
   func attach(_ kind: StreamKind, _ exchange: HTTPExchange) {
     outgoing[kind]?.end()
     outgoing[kind] = OutgoingStream(
-      kind, exchange, timeout: context.timeouts.write, sentBytes: { [sentBytes] in sentBytes.add($0) },
+      kind, exchange, timeout: context.timeouts.write, countSentBytes: { [sentBytes] in sentBytes.add($0) },
       whenEnded: { [weak self] in
         guard let self else { return }
         outgoing[kind] = nil
@@ -99,7 +99,7 @@ final class RemoteMember {
     updateConnectionState()
   }
 
-  func posted(size: Int) { sentBytes.add(size) }
+  func countSentBytes(_ size: Int) { sentBytes.add(size) }
 
   // MARK: Receiving
 
@@ -138,7 +138,7 @@ final class RemoteMember {
     } else {
       context.logger.debug("cannot reach remote peer", metadata: metadata)
     }
-    if failure.isRefusal, !refusingURLs.contains(url) {
+    if failure.isConnectionRefused, !refusingURLs.contains(url) {
       refusingURLs.append(url)
       reportIfLost()
     }
@@ -178,15 +178,15 @@ final class RemoteMember {
   // MARK: Probing
 
   /// Regularly measures the round-trip time, or logs that the member can't be reached.
-  private func probe() {
-    prober = context.loop.assumeIsolated().scheduleTask(in: .seconds(4)) { [weak self] in
+  private func scheduleProbe() {
+    probeTimer = context.loop.assumeIsolated().scheduleTask(in: .seconds(4)) { [weak self] in
       guard let self, !context.isClosed else { return }
       if context.connectedSince[id] == nil {
         context.warn("remote peer is not connected", of: hexadecimal(id), ["error": "\(lastFailure)"])
       } else if let url = urls.current {
         measureRoundTrip(to: url)
       }
-      probe()
+      scheduleProbe()
     }
   }
 

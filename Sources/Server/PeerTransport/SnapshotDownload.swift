@@ -51,7 +51,7 @@ final class SnapshotDownload {
     }
     guard let head else { return }
     guard head.type == .msgSnap else { return end(status: 400, failure: "wrong raft message type") }
-    guard head.to == context.identity.memberID else { return end(status: 412, failure: PeerIdentity.otherReceiver) }
+    guard head.to == context.identity.memberID else { return end(status: 412, failure: PeerIdentity.wrongIDText) }
     context.logger.info(
       "receiving database snapshot",
       metadata: [

@@ -92,7 +92,7 @@ final class SnapshotUpload {
       guard !hasEnded else { return }
       restartTimer(Self.timeout.chunk)
       connection.write(chunk) { [self] in
-        remote.posted(size: chunk.readableBytes)
+        remote.countSentBytes(chunk.readableBytes)
         sentSize += chunk.readableBytes
         guard !hasEnded else { return }
         if sentSize != file.size { return sendChunk(of: file) }

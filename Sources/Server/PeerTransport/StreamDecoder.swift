@@ -69,7 +69,7 @@ struct StreamDecoder {
 
   private mutating func continueShortAppend(_ buffer: inout ByteBuffer) throws(Malformed) -> RaftMessage? {
     while let missing = partial?.missing, missing > 0 {
-      guard let bytes = try Self.frame(&buffer) else { return nil }
+      guard let bytes = try Self.readFrame(&buffer) else { return nil }
       partial?.size += bytes.readableBytes
       if let size = partial?.size, size > Self.maxMessageSize { throw .tooLarge(UInt64(size)) }
       guard let entry = try? RaftEntry(serializedBytes: BufferBytes(bytes)) else { throw .unreadable }
@@ -94,12 +94,12 @@ struct StreamDecoder {
 
   /// Reads a message that is preceded by its length. The head of a snapshot has this form, too.
   static func message(_ buffer: inout ByteBuffer) throws(Malformed) -> RaftMessage? {
-    guard let bytes = try frame(&buffer) else { return nil }
+    guard let bytes = try readFrame(&buffer) else { return nil }
     guard let message = try? RaftMessage(serializedBytes: BufferBytes(bytes)) else { throw .unreadable }
     return message
   }
 
-  private static func frame(_ buffer: inout ByteBuffer) throws(Malformed) -> ByteBuffer? {
+  private static func readFrame(_ buffer: inout ByteBuffer) throws(Malformed) -> ByteBuffer? {
     guard let length = buffer.getInteger(at: buffer.readerIndex, as: UInt64.self) else { return nil }
     if length > maxMessageSize { throw .tooLarge(length) }
     guard buffer.readableBytes - 8 >= Int(length) else { return nil }

@@ -30,8 +30,8 @@ public struct ClientPorts: Sendable {
 
   /// Opens all ports that the flags name, or none. Clients that connect before the node can serve them wait.
   /// - Parameters:
-  ///   - connections: lists the connections of all ports.
-  ///   - monitor: receives the calls.
+  ///   - connections: tracks the open connections of all ports.
+  ///   - monitor: observes the calls.
   static func open(
     _ settings: ServerSettings, for node: EtcdNode, connections: OpenConnections = OpenConnections(),
     monitor: CallMonitor?, _ logger: Logger

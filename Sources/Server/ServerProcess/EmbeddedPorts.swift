@@ -56,7 +56,7 @@ public final class EmbeddedPorts: Sendable {
   public var hasFileOfRealServer: Bool { settings.describesRealServer }
   public var hasFileWithClientURLs: Bool { !settings.listenURLs.isEmpty }
 
-  /// Reports that the initial data is loaded. `/health` and `/readyz` fail while it is awaited.
+  /// Reports that the initial data is loaded. `/health` and `/readyz` fail until then, if a seed is expected.
   public func seedDidRun() { isSeeding.store(false, ordering: .relaxed) }
 
   public func removeTemporaryFiles() { tls?.removeFiles() }
@@ -68,7 +68,7 @@ public final class EmbeddedPorts: Sendable {
   ///
   /// - Parameter number: the node's number, from 0.
   public func urls(ofNode number: Int) throws(EtcdError) -> [String] {
-    try reserve(try Self.urls(requestedURLs, ofNode: number), forNode: number)
+    try reserve(try Self.selectURLs(from: requestedURLs, forNode: number), forNode: number)
   }
 
   public func open(at urls: [String], for node: EtcdNode) async throws(EtcdError) -> ClientPorts {
@@ -76,7 +76,7 @@ public final class EmbeddedPorts: Sendable {
     server.http.isSeeding = { [self] in isSeeding.load(ordering: .relaxed) }
     // On systems where a listener can't bind a reserved port, release the reservations first.
     if !PortReservation.admitsListener { state.withLock { for url in urls { $0.reservations[url] = nil } } }
-    // Elsewhere, they must last until the ports are open.
+    // On other systems, keep `self` and its reservations alive until the ports are open.
     defer { withExtendedLifetime(self) {} }
     do {
       let ports = try await ClientPorts.open(server, for: node, monitor: monitor, settings.logger)
@@ -122,7 +122,7 @@ public final class EmbeddedPorts: Sendable {
     return "\(scheme)://\(address.hasPrefix(":") ? host : "")\(address)"
   }
 
-  private static func urls(_ urls: [String], ofNode number: Int) throws(EtcdError) -> [String] {
+  private static func selectURLs(from urls: [String], forNode number: Int) throws(EtcdError) -> [String] {
     guard let first = urls.first else { return [] }
     if urls.count > 1 {
       guard number < urls.count else {
@@ -133,7 +133,7 @@ public final class EmbeddedPorts: Sendable {
       return [urls[number]]
     }
     guard number > 0 else { return [first] }
-    guard let url = try? EtcdURL(first), let next = url.atPort(after: number) else {
+    guard let url = try? EtcdURL(first), let next = url.withPortIncreased(by: number) else {
       throw EtcdError(
         .invalidArgument, "there is no port for node \(number + 1) after \(first)",
         plainly: "cannot derive a port for node \(number + 1) from the address \(first)",

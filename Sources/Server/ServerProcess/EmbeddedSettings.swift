@@ -25,7 +25,7 @@ struct EmbeddedSettings: Sendable {
       warnings.append("\(message): \(details["key"] ?? "") at \(details["place"] ?? "")")
     }
     server = values.uncheckedSettings
-    let nonDefaultFlags = values.flags.filter { !$0.flag.isStandard($0.text) }.map(\.flag)
+    let nonDefaultFlags = values.flags.filter { !$0.flag.isDefault($0.text) }.map(\.flag)
     // Without TLS, refuse the flags that verify clients. Skipping them would let a test of certificates pass unchecked.
     let verificationFlags = ["client-cert-auth", "trusted-ca-file", "client-crl-file"]
     if !usesTLS, let flag = nonDefaultFlags.first(where: { verificationFlags.contains($0.name) }) {
@@ -40,7 +40,7 @@ struct EmbeddedSettings: Sendable {
     if describesRealServer { skipped += values.flags.map(\.flag).filter { Self.portAndLogFlags.contains($0.name) } }
     // Skip flags without effect, except the two that `EmbeddedTLS` passes on to clients.
     for flag in nonDefaultFlags where !["client-cert-file", "client-key-file"].contains(flag.name) {
-      if case .none = flag.effect { skipped.append(flag) }
+      if case .ignored = flag.effect { skipped.append(flag) }
     }
     for flag in skipped { values.remove(flag) }
     if !skipped.isEmpty {
@@ -63,7 +63,7 @@ struct EmbeddedSettings: Sendable {
   }
 
   private func needsRealServer(_ flag: ServerFlag, isCluster: Bool) -> Bool {
-    if case .none = flag.effect { return false }
+    if case .ignored = flag.effect { return false }
     if case .refused = flag.effect { return true }
     switch flag.name {
     case "data-dir", "wal-dir", "listen-metrics-urls", "listen-client-http-urls", "force-new-cluster",

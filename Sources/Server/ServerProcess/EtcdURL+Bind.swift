@@ -23,14 +23,14 @@ extension EtcdURL {
     if host == "localhost", let port { .host("127.0.0.1", port: Int(port)) } else { networkAddress }
   }
 
-  /// The URL with the port that the system chose, if it has port 0.
+  /// The URL with port 0 replaced by the port that the system chose. Any other port is kept.
   func withPort(_ chosen: Int?) -> String {
     guard port == 0, let chosen, text.hasSuffix(":0") else { return text }
     return text.dropLast() + "\(chosen)"
   }
 
   /// The same URL with a port that is `steps` higher; nil if there is no such port. Port 0 is left unchanged.
-  func atPort(after steps: Int) -> String? {
+  func withPortIncreased(by steps: Int) -> String? {
     guard let port else { return nil }
     if port == 0 { return text }
     guard let later = UInt16(exactly: Int(port) + steps), text.hasSuffix(":\(port)") else { return nil }

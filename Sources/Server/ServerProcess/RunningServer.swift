@@ -19,7 +19,7 @@ struct RunningServer {
   private let ports: ClientPorts
 
   /// How long a shutdown waits for running calls: etcd's request timeout.
-  private static let timeout = Duration.seconds(5)
+  private static let shutdownTimeout = Duration.seconds(5)
 
   /// Recovers the data, opens the ports, and joins the cluster. Clients are served once the member has caught up.
   static func start(_ settings: ServerSettings, version: String, _ logger: Logger) async throws -> RunningServer {
@@ -60,7 +60,7 @@ struct RunningServer {
 
   /// Warns if the quota exceeds the usable memory. All data is kept in memory, so the member would abort first.
   private static func checkMemory(for node: NodeConfiguration, _ logger: Logger) {
-    // The limit for a database is half of the usable memory.
+    // Derive the usable memory from the size limit for a database, which is half of it.
     let memory = 2 * SizeLimit.database.bytes
     guard let quota = node.quotaLimit, quota > memory else { return }
     logger.warning(
@@ -90,21 +90,21 @@ struct RunningServer {
         // Match by ID instead of by URL, because another token makes a different cluster at the same addresses.
         let id = MemberIdentity.memberID(
           peerURLs: settings.advertisePeerURLs.map(\.text), clusterToken: settings.node.clusterToken)
-        try checkFirstStart(of: running.members.first { $0.id == id })
+        try refuseIfStartedBefore(running.members.first { $0.id == id })
       }
       return .together(initialMembers)
     case .existing(let others):
       let ownURLs = settings.advertisePeerURLs.map(\.text)
       let cluster = try await peers.fetchCluster(from: others.flatMap(\.peerURLs), expecting: ownURLs)
       try InitialClusterCheck(listed: others.map(\.peerURLs) + [ownURLs], members: cluster.members).run()
-      try checkFirstStart(of: cluster.members.first { Set($0.peerUrls) == Set(ownURLs) })
+      try refuseIfStartedBefore(cluster.members.first { Set($0.peerUrls) == Set(ownURLs) })
       return .joining(clusterID: cluster.clusterID, members: cluster.members)
     }
   }
 
   /// Refuses to start a known member with an empty directory: it would have forgotten its votes, and could vote twice
   /// in a term.
-  private static func checkFirstStart(of member: Member?) throws(EtcdError) {
+  private static func refuseIfStartedBefore(_ member: Member?) throws(EtcdError) {
     guard let member, !member.clientUrls.isEmpty else { return }  // A member publishes these at its first start.
     throw EtcdError.refusal(
       "member \(String(member.id, radix: 16)) has already been bootstrapped",
@@ -192,7 +192,7 @@ struct RunningServer {
     ]
     logger.info("closing etcd server", metadata: metadata)
     if isRemoved { await node.close() }
-    await ports.close(within: Self.timeout)
+    await ports.close(within: Self.shutdownTimeout)
     if !isRemoved { await node.close() }
     await peers.close()
     logger.info("closed etcd server", metadata: metadata)

@@ -70,7 +70,7 @@ public struct ServeCommand: Sendable {
     let logger: Logger
     let settings: ServerSettings
     do {
-      let values = try values(reader, &earlyLog)
+      let values = try loadFlagValues(reader, &earlyLog)
       logger = try Self.logger(values.uncheckedSettings.log)
       earlyLog.write(to: logger)
       logger.info("Running: ", metadata: ["args": .array(ServerFlag.logged(commandLine).map { "\($0)" })])
@@ -118,7 +118,7 @@ public struct ServeCommand: Sendable {
 
   // MARK: Settings
 
-  private func values(_ reader: FlagReader, _ earlyLog: inout EarlyLines) throws -> FlagValues {
+  private func loadFlagValues(_ reader: FlagReader, _ earlyLog: inout EarlyLines) throws -> FlagValues {
     if let word = reader.rest.first {
       throw EtcdError.refusal(
         "'\(word)' is not a valid flag",
@@ -147,7 +147,7 @@ public struct ServeCommand: Sendable {
         "unrecognized level: \(GoValue.quoted(name))",
         remedy: "set --log-level to debug, info, warn, error, panic or fatal")
     }
-    let outputs = log.oldOutputs.isEmpty ? log.outputs : log.oldOutputs  // etcd 3.4's `--log-output` wins.
+    let outputs = log.legacyOutputs.isEmpty ? log.outputs : log.legacyOutputs  // etcd 3.4's `--log-output` wins.
     let sink = try LogSink(outputs: outputs.isEmpty ? ["default"] : outputs, rotation: log.rotation)
     let format = ZapLogHandler.Format(rawValue: log.format)!  // The flag accepts only valid formats.
     return Logger(label: "etch") { _ in ZapLogHandler(to: sink, format: format, logLevel: level) }
@@ -159,14 +159,14 @@ public struct ServeCommand: Sendable {
         "flag has no effect here", metadata: ["flag": "--\(flag)", "value": "\(text)", "reason": "\(reason)"])
     }
     for (flag, text) in settings.values.flags {
-      if case .none(let reason) = flag.effect, !flag.isStandard(text) { log(flag.name, flag.logged(text), reason) }
+      if case .ignored(let reason) = flag.effect, !flag.isDefault(text) { log(flag.name, flag.logged(text), reason) }
     }
     if settings.log.rotates, settings.log.rotation == nil {
       log("enable-log-rotation", "true", "--log-rotation-config-json is not valid")
     } else if settings.log.rotation?.compresses == true {
       log("log-rotation-config-json", "compress", "rotated files are not compressed")
     }
-    for (feature, reason) in FeatureGates.fixed(in: settings.featureGates) { log("feature-gates", feature, reason) }
+    for (feature, reason) in FeatureGates.ignored(in: settings.featureGates) { log("feature-gates", feature, reason) }
   }
 
   // MARK: Output

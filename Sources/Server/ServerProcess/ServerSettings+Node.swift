@@ -53,7 +53,7 @@ extension ServerSettings {
       "listen-metrics-urls": listenMetricsURLs.metadata,
       "cors": .array(http.corsOrigins.sorted().map { "\($0)" }),
       "host-whitelist": .array(http.hostWhitelist.sorted().map { "\($0)" }),
-      // As in etcd: an initialized member ignores this flag.
+      // Like etcd, log an empty value for an initialized member, which ignores this flag.
       "initial-cluster": isInitialized ? "" : "\(initialCluster)",
       "initial-cluster-state": "\(initialClusterState)", "initial-cluster-token": "\(node.clusterToken)",
       "quota-size-bytes": .stringConvertible(quotaBytes),

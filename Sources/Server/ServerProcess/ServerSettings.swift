@@ -8,7 +8,7 @@ import GoText
 struct ServerSettings: Sendable {
   struct Log {
     var logger = "zap", level = "info", format = "json"
-    var outputs = ["default"], oldOutputs: [String] = []  // `oldOutputs` is etcd 3.4's `--log-output`.
+    var outputs = ["default"], legacyOutputs: [String] = []  // `legacyOutputs` is etcd 3.4's `--log-output`.
     var isDebug = false, rotates = false
     var rotationJSON = #"{"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false}"#
 
@@ -87,7 +87,7 @@ struct ServerSettings: Sendable {
 
   private func checkUnsupported() throws(EtcdError) {
     for (flag, text) in values.flags {
-      guard case .refused(let reason, let remedy) = flag.effect, !flag.isStandard(text) else { continue }
+      guard case .refused(let reason, let remedy) = flag.effect, !flag.isDefault(text) else { continue }
       throw .refusal("--\(flag.name) \(text) is not supported: \(reason)", remedy: remedy)
     }
     if enablesV2, v2Deprecation != "not-yet" {

@@ -6,11 +6,11 @@ import Platform
 /// SIGHUP still ends the process, as with etcd.
 struct Termination: Sendable {
   enum Reason: Sendable {
-    case signal(Request)
+    case signal(Signal)
     case removed
   }
 
-  enum Request: Int32, Sendable, CaseIterable {
+  enum Signal: Int32, Sendable, CaseIterable {
     case interrupt = 2
     case terminate = 15
 
@@ -31,8 +31,8 @@ struct Termination: Sendable {
     let (reasons, continuation) = AsyncStream.makeStream(of: Reason.self)
     self.reasons = reasons
     self.continuation = continuation
-    watches = Request.allCases.map { request in
-      SignalWatch(request.rawValue) { continuation.yield(.signal(request)) }
+    watches = Signal.allCases.map { signal in
+      SignalWatch(signal.rawValue) { continuation.yield(.signal(signal)) }
     }
   }
 
@@ -41,9 +41,9 @@ struct Termination: Sendable {
 
   /// Ends this process by re-raising the signal, so that its parent sees the cause. PID 1 in a container can't be
   /// killed by its own signal, so it exits with status 0, as etcd does.
-  static func end(by request: Request) -> Never {
+  static func end(by signal: Signal) -> Never {
     if getpid() == 1 { end(with: 0) }
-    SignalWatch.endProcess(by: request.rawValue)
+    SignalWatch.endProcess(by: signal.rawValue)
   }
 
   /// Ends this process at once, whatever its other threads are doing.

@@ -62,7 +62,7 @@ actor BrowsedCluster {
           $0.key = range.key
           $0.rangeEnd = range.end
           $0.revision = revision
-          $0.limit = isDirectory ? KeyFacts.firstCount : 0
+          $0.limit = isDirectory ? KeyFacts.sampleCount : 0
         })
       return .facts(
         isDirectory
@@ -91,19 +91,19 @@ actor BrowsedCluster {
       confirmations.continuation.yield(isYes)
       return .none
     case .run(.edit(let key)):
-      let notes = CollectedText()
-      try await lendTerminal { [self] in try await run(["edit"], [key], notes) }
-      return .done(notes.firstError ?? "changed \(Quoting.name(key))")
+      let output = CollectedText()
+      try await lendTerminal { [self] in try await run(["edit"], [key], output) }
+      return .done(output.firstError ?? "changed \(Quoting.name(key))")
     case .run(.delete(let name, let isDirectory)):
-      return try await ask(andRun: ["del"] + (isDirectory ? ["--prefix"] : []), [name], send) {
+      return try await runWithConfirmation(["del"] + (isDirectory ? ["--prefix"] : []), [name], send) {
         "deleted \(Quoting.name(name))"
       }
     case .run(.copy(let source, let target, let isDirectory)):
-      return try await ask(andRun: ["cp"] + (isDirectory ? ["--prefix"] : []), [source, target], send) {
+      return try await runWithConfirmation(["cp"] + (isDirectory ? ["--prefix"] : []), [source, target], send) {
         "copied to \(Quoting.name(target))"
       }
     case .run(.restore(let key, let revision)):
-      return try await ask(andRun: ["revert", "--rev", "\(revision)"], [key], send) {
+      return try await runWithConfirmation(["revert", "--rev", "\(revision)"], [key], send) {
         "restored the value of revision \(revision)"
       }
     }
@@ -165,7 +165,7 @@ actor BrowsedCluster {
       guard error.code == .permissionDenied else { throw error }
       // The user may read only part of this directory, so poll it: the browser refreshes when a watch ends.
       try await Task.sleep(for: .seconds(3))
-      return .watchEnded(hasMissedSome: false)
+      return .watchEnded(hasMissedEvents: false)
     }
     watch = stream
     return try await withTaskCancellationHandler {
@@ -183,19 +183,19 @@ actor BrowsedCluster {
         count += response.events.count
         if count > Self.maxChangesPerSecond {
           stream.cancel()
-          return .watchEnded(hasMissedSome: true)
+          return .watchEnded(hasMissedEvents: true)
         }
         if !response.events.isEmpty { send(.events(response.events, number: number)) }
       }
-      return .watchEnded(hasMissedSome: false)
+      return .watchEnded(hasMissedEvents: false)
     } onCancel: {
       stream.cancel()
     }
   }
 
   /// Runs a command, and shows its confirmation question in the browser. If it asks none, it had nothing to change.
-  private func ask(
-    andRun words: [String], _ keys: [Data], _ send: @escaping @Sendable (Browser.Answer) -> Void,
+  private func runWithConfirmation(
+    _ words: [String], _ keys: [Data], _ send: @escaping @Sendable (Browser.Answer) -> Void,
     successMessage: () -> String
   ) async throws -> Browser.Reply {
     let wasAsked = Atomic(false)
@@ -209,12 +209,12 @@ actor BrowsedCluster {
   }
 
   /// Runs a command as if it were typed, so that the usual guards apply.
-  private func run(_ words: [String], _ keys: [Data], _ notes: CollectedText) async throws {
+  private func run(_ words: [String], _ keys: [Data], _ output: CollectedText) async throws {
     let session = invocation.session
     let typed = words.map { Word($0) } + [Word("--")] + keys.map { Word([UInt8]($0), origin: .quoted) }
     // Use a viewpoint without a current directory, because the browser's keys are absolute.
     try await session.run(
       session.table.parse(typed), from: Viewpoint(revision: revision),
-      on: Console(sink: notes, to: .terminal(isColored: false)))
+      on: Console(sink: output, to: .terminal(isColored: false)))
   }
 }

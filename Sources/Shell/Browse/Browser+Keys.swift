@@ -13,7 +13,7 @@ extension Browser {
       return
     }
     message = nil
-    seeksEnd = false
+    isJumpingToEnd = false
     // A key that is pressed before a command's confirmation question appears cancels that command.
     let isAsking = if case .asking = mode { true } else { false }
     if progress == .preparing, !isAsking { progress = .abandoned }
@@ -27,14 +27,14 @@ extension Browser {
     case .copying(let name, let entry): press(key, copying: name, to: entry)
     case .past(let past): press(key, in: past)
     case .leases(let table): press(key, in: table)
-    case .keys: mode = .list  // Any key closes the keyboard help.
+    case .help: mode = .list  // Any key closes the keyboard help.
     }
   }
 
   private mutating func pressInList(_ key: Key) {
     if cursor.move(by: key, count: rows.count, height: bodyHeight) {
       selected = selection  // Pin the cursor to this entry, in case rows are inserted above it.
-      seeksEnd = key == .end || key == .scalar("G")
+      isJumpingToEnd = key == .end || key == .scalar("G")
       return
     }
     switch key {
@@ -49,7 +49,7 @@ extension Browser {
       if let parent { open(parent, selecting: level.prefix) }
     case .scalar("/"): mode = .filtering
     case .scalar("l"): mode = .leases(LeaseTable())
-    case .scalar("?"): mode = .keys
+    case .scalar("?"): mode = .help
     case .scalar("r"):
       refresh()
       sort(by: order)

@@ -10,9 +10,9 @@ import ShellTerminal
 ///     place and directory        entries, revision
 ///     entries  |  the value of the selected one
 ///     question, message or filter
-///     keys
+///     keyboard hints
 extension Browser {
-  private static let smallest = (columns: 40, rows: 8)
+  private static let minimumSize = (columns: 40, rows: 8)
   /// The minimum screen width at which the value is shown beside the list.
   private static let splitViewMinimumWidth = 72
 
@@ -42,9 +42,9 @@ extension Browser {
   // MARK: The screen
 
   var lines: [ScreenLine] {
-    guard size.columns >= Self.smallest.columns, size.rows >= Self.smallest.rows else {
+    guard size.columns >= Self.minimumSize.columns, size.rows >= Self.minimumSize.rows else {
       return [
-        ScreenLine("too small: needs \(Self.smallest.columns)x\(Self.smallest.rows); q quits")
+        ScreenLine("too small: needs \(Self.minimumSize.columns)x\(Self.minimumSize.rows); q quits")
           .fitted(to: size.columns)
       ]
     }
@@ -79,10 +79,10 @@ extension Browser {
   private var body: [ScreenLine] {
     switch mode {
     case .value: paddedToBody(value(width: size.columns), width: size.columns)
-    case .keys: paddedToBody(Self.keyboardHelp.map { ScreenLine($0) }, width: size.columns)
+    case .help: paddedToBody(Self.keyboardHelp.map { ScreenLine($0) }, width: size.columns)
     case .past(let past): splitView(versions(past), difference(past))
     case .leases(let table): splitView(leases(table), keys(of: table))
-    default: splitView(entries, side)
+    default: splitView(entries, sidePane)
     }
   }
 
@@ -117,7 +117,7 @@ extension Browser {
       case .deleted: ("-", Style.bad)
       case nil: (" ", isDirectory(name) ? Style.directory : "")
       }
-    let count = isDirectory(name) ? " " + Self.rightAligned(facts.map { Self.short($0.count) } ?? "", 6) : ""
+    let count = isDirectory(name) ? " " + Self.rightAligned(facts.map { Self.abbreviated($0.count) } ?? "", 6) : ""
     let bytes = facts.map { ($0.isEstimate ? "~" : "") + sizeText(Int64($0.size)) } ?? ""
     let figures = count + " " + Self.rightAligned(bytes, 7) + " "
     let width = listWidth - figures.columnCount
@@ -141,7 +141,7 @@ extension Browser {
   }
 
   /// A number in at most six columns: `1204`, `1.2M`.
-  private static func short(_ count: Int) -> String {
+  private static func abbreviated(_ count: Int) -> String {
     count < 1_000_000 ? "\(count)" : decimal(Double(count) / 1_000_000, places: 1) + "M"
   }
 
@@ -151,7 +151,7 @@ extension Browser {
 
   // MARK: The value
 
-  private var side: [ScreenLine] {
+  private var sidePane: [ScreenLine] {
     guard let name = selection else { return [] }
     return isDirectory(name) ? contents(of: name) : value(width: sideWidth)
   }
@@ -167,14 +167,14 @@ extension Browser {
     let about = facts.isEstimate ? "about " : ""
     lines.append(ScreenLine("\(keyCount(facts.count)), \(about)\(sizeText(Int64(facts.size)))", Style.dim))
     lines.append("")
-    for kv in facts.first {
+    for kv in facts.sample {
       var line = ScreenLine(Quoting.name(kv.key.dropFirst(name.count)).shortened(to: sideWidth), TerminalStyle.key)
       let firstLine = Quoting.pastable(kv.value.prefix { $0 != UInt8(ascii: "\n") })
       line.add("  " + (facts.secretKeys.contains(kv.key) ? ValuePreview.hidden : firstLine))
       lines.append(line)
     }
-    if facts.count > facts.first.count {
-      lines.append(ScreenLine("… \(facts.count - facts.first.count) more", Style.dim))
+    if facts.count > facts.sample.count {
+      lines.append(ScreenLine("… \(facts.count - facts.sample.count) more", Style.dim))
     }
     return lines
   }
@@ -274,7 +274,7 @@ extension Browser {
       case .copying: ["Enter copy", "Esc cancel"]
       case .past: ["[ ] scroll the diff", "r restore this value", "Esc back"]
       case .leases: ["Enter go to its first key", "r refresh", "Esc back"]
-      case .keys: ["any key: back"]
+      case .help: ["any key: back"]
       }
     while hints.count > 2, hints.joined(separator: "  ").count > size.columns { hints.remove(at: hints.count - 3) }
     return ScreenLine(hints.joined(separator: "  "))

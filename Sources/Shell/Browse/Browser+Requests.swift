@@ -44,8 +44,8 @@ extension Browser {
     /// The next entries of a directory. All names before `frontier` are now known; it is nil at the end.
     case names([Data], frontier: Data?, revision: Int64)
     case facts(KeyFacts)
-    /// - hasMissedSome: the watch was given up because there were too many changes.
-    case watchEnded(hasMissedSome: Bool)
+    /// - hasMissedEvents: the watch was given up because there were too many changes.
+    case watchEnded(hasMissedEvents: Bool)
     case historyWentBack
     case past(KeyValue?, isCompacted: Bool)
     case leases([Int64])

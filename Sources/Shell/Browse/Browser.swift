@@ -20,7 +20,7 @@ struct Browser: ScreenView {
     case asking(String, facts: [String])  // Shows the running command's confirmation question.
     case past(PastValues)  // Shows the history of a key.
     case leases(LeaseTable)
-    case keys  // Shows the keyboard help.
+    case help
   }
 
   /// The progress of a command started by a keystroke. Only one runs at a time.
@@ -55,7 +55,7 @@ struct Browser: ScreenView {
   }
 
   /// How long a change is highlighted.
-  static let markTime = Duration.seconds(3)
+  static let markDuration = Duration.seconds(3)
   /// The pause after an error, before the same is requested again.
   private static let retryPause = Duration.seconds(2)
   /// The newest revision is requested after this time, which also shows whether the cluster still answers.
@@ -95,10 +95,10 @@ struct Browser: ScreenView {
   /// The entries that match the filter.
   private(set) var rows: [Data] = []
   var cursor = ListCursor()
-  /// The entry that the user has chosen. It stays selected when others appear above it.
+  /// The entry that the cursor is pinned to as rows appear above it. `selection` is the entry now under the cursor.
   var selected: Data?
-  /// True after End, until the last entry has been read or another key is pressed.
-  var seeksEnd = false
+  /// Set by the End key, until the last entry has been read or another key is pressed.
+  var isJumpingToEnd = false
   var facts: [Data: KeyFacts] = [:]
   var marks: [Data: Mark] = [:]
   /// The value of the selected key, laid out.
@@ -118,7 +118,7 @@ struct Browser: ScreenView {
   /// Commands that the last key has started.
   private var queuedRequests: [Request] = []
   /// The revision of a change that arrived while the facts about its entry were being read.
-  private var changedMeanwhile: [Data: Int64] = [:]
+  private var changedDuringRead: [Data: Int64] = [:]
   private var lastAnswerTime = Duration.zero
   private var pauseEnd = Duration.zero
   private var lastListingNumber = 0
@@ -200,7 +200,7 @@ struct Browser: ScreenView {
     cursor = ListCursor()
     facts = [:]
     marks = [:]
-    changedMeanwhile = [:]
+    changedDuringRead = [:]
     mode = .list
     message = nil
     refused = []
@@ -219,7 +219,7 @@ struct Browser: ScreenView {
   var parent: Data? {
     guard !level.prefix.isEmpty else { return nil }
     let path = level.prefix.dropLast()
-    // The top level has no name: it also contains keys without a leading slash.
+    // Use the empty prefix for the top level instead of `/`, because it also contains keys without a leading slash.
     guard let slash = path.lastIndex(of: DirectoryPath.separator), slash > path.startIndex else { return Data() }
     return Data(path[...slash])
   }
@@ -245,9 +245,9 @@ struct Browser: ScreenView {
     if ranking == nil, let search, !search.names.isEmpty {
       rows = KeySet(keys: rows + search.names).sortedKeys
     }
-    if seeksEnd {
+    if isJumpingToEnd {
       selected = rows.last
-      seeksEnd = ranking == nil && !level.isComplete
+      isJumpingToEnd = ranking == nil && !level.isComplete
     }
     if let selected {
       cursor.row = ranking == nil ? rows.sortedPosition(of: selected) : rows.firstIndex(of: selected) ?? cursor.row
@@ -275,7 +275,7 @@ struct Browser: ScreenView {
   }
 
   private mutating func forgetOldMarks() {
-    for (name, mark) in marks where time - mark.time >= Self.markTime {
+    for (name, mark) in marks where time - mark.time >= Self.markDuration {
       marks[name] = nil
       if facts[name]?.count == 0 { forget(name) }
     }
@@ -297,7 +297,7 @@ struct Browser: ScreenView {
     let known = (filter.text.isEmpty || level.knownCount == 0) ? level.knownCount : rows.count
     // A ranking has its own names, but the watch still needs the revision of the listing's first read.
     let needsListing = ranking == nil || level.revision == nil
-    if !level.isComplete, needsListing, known < rowsNeeded || seeksEnd {
+    if !level.isComplete, needsListing, known < rowsNeeded || isJumpingToEnd {
       requests.append(.list(level.prefix, number: level.number))
     }
     if let search, !search.isComplete, search.knownCount < rowsNeeded {
@@ -357,7 +357,7 @@ struct Browser: ScreenView {
     }
     lastAnswerTime = time
     if refused.isEmpty { problem = nil }  // A permanent failure stays on the screen.
-    take(reply, to: request)
+    applyReply(reply, to: request)
   }
 
   private mutating func endCommand(with reply: Reply) {
@@ -372,7 +372,7 @@ struct Browser: ScreenView {
     }
   }
 
-  private mutating func take(_ reply: Reply, to request: Request) {
+  private mutating func applyReply(_ reply: Reply, to request: Request) {
     switch (request, reply) {
     case (.list(_, let number), .names(let names, let frontier, let revision)):
       newestRevision = max(newestRevision, revision)
@@ -386,7 +386,7 @@ struct Browser: ScreenView {
         search!.add(names, upTo: frontier, at: revision)
       }
     case (.facts(let name, _), .facts(var new)):
-      if let change = changedMeanwhile.removeValue(forKey: name), change > new.revision { new.isStale = true }
+      if let change = changedDuringRead.removeValue(forKey: name), change > new.revision { new.isStale = true }
       let old = facts[name]
       // Highlight a change that the watch has missed, for example while it was paused.
       if let old, old.count != new.count || old.kv?.modRevision != new.kv?.modRevision, marks[name] == nil {
@@ -394,9 +394,9 @@ struct Browser: ScreenView {
       }
       facts[name] = new
       if new.count == 0, marks[name] == nil { forget(name) }
-    case (.watch(_, _, let number), .watchEnded(let hasMissedSome)):
+    case (.watch(_, _, let number), .watchEnded(let hasMissedEvents)):
       guard number == level.number else { return }
-      if hasMissedSome {
+      if hasMissedEvents {
         message = "too many changes to show live; refreshing every few seconds"
         pauseEnd = time + Self.retryPause
       }
@@ -435,11 +435,13 @@ struct Browser: ScreenView {
     newestRevision = max(newestRevision, event.kv.modRevision)
     // The listing and the filter's search may show the key under different entries. A name is new if neither had it.
     var isNewByName: [Data: Bool] = [:]
-    if let (name, isNew) = level.entry(of: event) { isNewByName[name] = isNew }
-    if let (name, isNew) = search?.entry(of: event) { isNewByName[name] = isNew && isNewByName[name, default: true] }
+    if let (name, isNew) = level.findOrAddEntry(for: event) { isNewByName[name] = isNew }
+    if let (name, isNew) = search?.findOrAddEntry(for: event) {
+      isNewByName[name] = isNew && isNewByName[name, default: true]
+    }
     for (name, isNew) in isNewByName {
       if inFlight.contains(.facts(name, isDirectory: isDirectory(name))) {
-        changedMeanwhile[name] = event.kv.modRevision
+        changedDuringRead[name] = event.kv.modRevision
       }
       if var known = facts[name], event.kv.modRevision > known.revision {
         if isDirectory(name) {

@@ -5,7 +5,7 @@ import ShellOutput
 /// The details of an entry: the key-value pair of a key, or the key count and first keys of a directory.
 struct KeyFacts: Sendable, Equatable {
   /// The number of keys to read from a directory, to estimate its size and preview its contents.
-  static let firstCount: Int64 = 8
+  static let sampleCount: Int64 = 8
   /// The number of bytes to keep of each previewed value.
   private static let previewSize = 200
 
@@ -17,19 +17,19 @@ struct KeyFacts: Sendable, Equatable {
   /// True if only the first keys of a directory were measured.
   var isEstimate = false
   /// The key itself, or the first ones of a directory, whose values are cut.
-  var first: [KeyValue]
-  /// The keys in `first` whose values may be secret.
+  var sample: [KeyValue]
+  /// The keys in `sample` whose values may be secret.
   var secretKeys: Set<Data> = []
   /// True if the entry has changed and must be read again.
   var isStale = false
 
-  var kv: KeyValue? { first.first }
+  var kv: KeyValue? { sample.first }
 
   init(of kv: KeyValue?, at revision: Int64) {
     self.revision = revision
     count = kv == nil ? 0 : 1
     size = kv?.value.count ?? 0
-    first = kv.map { [$0] } ?? []
+    sample = kv.map { [$0] } ?? []
   }
 
   init(ofDirectory response: RangeResponse, under policy: SecretPolicy) {
@@ -39,7 +39,7 @@ struct KeyFacts: Sendable, Equatable {
     isEstimate = count > response.kvs.count
     size = isEstimate ? measured / max(1, response.kvs.count) * count : measured
     secretKeys = Set(response.kvs.filter { policy.hides($0.value, named: $0.key) }.map(\.key))
-    first = response.kvs.map { kv in
+    sample = response.kvs.map { kv in
       var kv = kv
       kv.value = Data(kv.value.prefix(Self.previewSize))
       return kv
@@ -49,7 +49,7 @@ struct KeyFacts: Sendable, Equatable {
   /// Updates a directory's count and estimated size after a change below it.
   mutating func countChange(_ event: Event) {
     // Small directories are read again, because that is cheap and exact.
-    isStale = isStale || !isEstimate || count <= Self.firstCount
+    isStale = isStale || !isEstimate || count <= Self.sampleCount
     if event.type == .delete {
       size -= size / max(1, count)  // The event lacks the old value, so subtract the average size.
       count = max(0, count - 1)

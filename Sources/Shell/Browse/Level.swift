@@ -52,10 +52,10 @@ struct Level: Sendable, Equatable {
     self.revision = self.revision ?? revision
   }
 
-  /// The entry to which a changed key belongs. Adds it if it is new.
+  /// Returns the entry to which a changed key belongs.
   ///
   /// - Returns: nil if the entry stays unlisted: it is outside the prefix, beyond the frontier, or deleted.
-  mutating func entry(of event: Event) -> (name: Data, isNew: Bool)? {
+  mutating func findOrAddEntry(for event: Event) -> (name: Data, isNew: Bool)? {
     guard event.kv.key.starts(with: prefix) else { return nil }
     let name = DirectoryPath.entry(of: event.kv.key, below: prefix).name
     let position = position(of: name)

@@ -36,8 +36,8 @@ extension Connection {
     for case (let candidate, .responding(let members)) in zip(candidates, results) {
       let isVerified = verifiesServers && candidate.hasPrefix("https://")
       let peerURLs = members.flatMap(\.peerUrls)
-      let isConfigured = installation.initialMembers.flatMap(\.peerURLs).contains(where: peerURLs.contains)
-      guard isVerified || isConfigured || installation.hasAddress(among: peerURLs) else { continue }
+      let listsConfiguredMember = installation.initialMembers.flatMap(\.peerURLs).contains(where: peerURLs.contains)
+      guard isVerified || listsConfiguredMember || installation.hasAddress(among: peerURLs) else { continue }
       console.writeErrorLine("\(ownEndpoint) is not responding; using \(candidate) instead")
       endpoints = [candidate]
       localConfiguration?.fallbackEndpoints = endpoints
@@ -68,7 +68,7 @@ extension Connection {
     var result = ProbeResult.responding(members: [])
     do throws(EtcdError) {
       let status = try await etcd.status(StatusRequest(), at: endpoint)
-      // The member list is needed only to identify a fallback candidate, and learners refuse to serve it.
+      // Skip the member list for a learner, which refuses it, and for the host's member, whose identity is known.
       if !status.isLearner, !endpoints.contains(endpoint) {
         result = .responding(members: try await etcd.memberList(MemberListRequest()).members)
       }

@@ -30,7 +30,7 @@ extension Connection {
   }
 
   /// Rejects `--local FILE`, in which the file would be read as a command or an endpoint.
-  package static func rejectDetachedFile(_ word: Word?, after flags: FlagValues) throws(ShellError) {
+  package static func rejectFileAfterBareLocal(_ word: Word?, after flags: FlagValues) throws(ShellError) {
     guard flags.given(GlobalFlags.local) == GlobalFlags.local.flag.valueIfOmitted, let word else { return }
     let isPath = word.text.contains("/") && !word.text.contains(":")
     guard isPath || [".yaml", ".yml", ".env", ".conf"].contains(where: word.text.hasSuffix) else { return }
@@ -81,7 +81,7 @@ extension Connection {
 
   /// Uses the configured user and password where this connection has none.
   private mutating func fillInCredentials(from cluster: ConfiguredCluster) {
-    var account = Connection()
+    var account = Connection()  // Used only to split NAME:PASSWORD and hold the result.
     if let user = cluster.user { account.setUser(user) }
     account.password = cluster.password ?? account.password
     let previousCredentials = (user, password)
@@ -99,7 +99,7 @@ extension Connection {
   }
 
   /// A connection for offline commands, with only the settings that locate this machine's etcd configuration.
-  package var forCommandOnFiles: Connection {
+  package var forOfflineCommand: Connection {
     var connection = Connection()
     connection.localRoot = localRoot
     if sshDestination == nil { connection.localSource = localSource }
@@ -130,7 +130,7 @@ extension Connection {
     return servers.compactMap(\.self)
   }
 
-  /// True if the endpoint is just one machine's member, and the cluster may have others.
+  /// True if `--local` supplied a single endpoint, unless the host's database shows that there is no other member.
   package var knowsOnlyOneMember: Bool {
     usesConfiguredEndpoints && endpoints.count == 1 && localConfiguration?.storedMembers.count != 1
   }
@@ -175,7 +175,7 @@ extension Connection {
       tls.certificateFile = local.certificate?.name
       tls.keyFile = local.key?.name
     }
-    // The client reads files on this machine itself, so that it notices when they are renewed.
+    // Pass the contents of remote files only. The client reads local files itself, so that it notices renewals.
     guard tunnel != nil else { return }
     for case let file? in [local.ca, local.certificate, local.key] { tls.filesInMemory[file.name] = file.contents }
   }

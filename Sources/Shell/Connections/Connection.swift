@@ -128,7 +128,7 @@ package struct Connection: Sendable, Equatable {
   }
 
   /// Whether any setting selects a cluster to connect to.
-  package var namesNodes: Bool {
+  package var specifiesCluster: Bool {
     !endpoints.isEmpty || !discovery.domain.isEmpty || localSource != nil || sshDestination != nil
   }
 
@@ -180,11 +180,10 @@ package struct Connection: Sendable, Equatable {
     }
   }
 
-  /// Copies the password from the ETCDCTL_ variables if this connection has none, unless they name a different user.
-  /// Nothing else is copied, because the variables may describe another cluster.
-  package mutating func takePassword(from variables: Connection) {
-    guard password == nil, let user, variables.user == nil || variables.user == user else { return }
-    password = variables.password
+  /// Copies the password of `other` if this connection has none, unless `other` names a different user.
+  package mutating func takePassword(from other: Connection) {
+    guard password == nil, let user, other.user == nil || other.user == user else { return }
+    password = other.password
   }
 
   package mutating func takeCredentials(from flags: FlagValues) {

@@ -150,13 +150,13 @@ extension EnvFile {
   static func isVariable(_ name: Data) -> Bool {
     guard let first = name.first else { return false }
     let startsWithDigit = ("0"..."9").contains(Unicode.Scalar(first))
-    return !startsWithDigit && name.allSatisfy(isInWord)
+    return !startsWithDigit && name.allSatisfy(isWordByte)
   }
 
   /// True if the name contains no shell metacharacter.
-  static func isHarmless(_ name: Data) -> Bool { name.allSatisfy { isInWord($0) || "./-".utf8.contains($0) } }
+  static func isShellSafe(_ name: Data) -> Bool { name.allSatisfy { isWordByte($0) || "./-".utf8.contains($0) } }
 
-  private static func isInWord(_ byte: UInt8) -> Bool {
+  private static func isWordByte(_ byte: UInt8) -> Bool {
     switch Unicode.Scalar(byte) {
     case "a"..."z", "A"..."Z", "0"..."9", "_": true
     default: false
@@ -164,7 +164,7 @@ extension EnvFile {
   }
 
   private static func quoted(_ value: [UInt8]) -> [UInt8] {
-    if value.allSatisfy({ isInWord($0) || "./-:,@%+".utf8.contains($0) }) { return value }
+    if value.allSatisfy({ isWordByte($0) || "./-:,@%+".utf8.contains($0) }) { return value }
     if !value.contains(where: "'\r".utf8.contains) { return "'".utf8 + value + "'".utf8 }
     let escaped = value.flatMap { byte -> [UInt8] in
       if byte == UInt8(ascii: "\r") { return Array(#"\r"#.utf8) }

@@ -89,7 +89,7 @@ package struct ExportForm {
   }
 
   private func checkVariables(_ keys: [KeyValue], note: NoteHandler) throws(ShellError) {
-    if let kv = keys.first(where: { !EnvFile.isHarmless($0.key) }) {
+    if let kv = keys.first(where: { !EnvFile.isShellSafe($0.key) }) {
       throw ShellError(
         "\(Quoting.shown(Array(kv.key))) cannot be a name in a .env file",
         cause: "names in a .env file may contain only letters, digits and the characters _ . / -",

@@ -15,7 +15,7 @@ package struct ExportedPages {
   private let noKeysWarning: String?
   private var pages: FilteredScan
   /// The leases that have been written already.
-  private var leases: Set<Int64> = []
+  private var writtenLeases: Set<Int64> = []
   private var hasNoKeysYet = true
   private var isAtEnd = false
   private var hasShownLeaseNote = false
@@ -114,8 +114,8 @@ package struct ExportedPages {
 
   private mutating func records(_ page: [KeyValue]) async throws(EtcdError) -> [UInt8] {
     var out = ByteWriter()
-    for lease in Set(page.lazy.map(\.lease).filter { $0 != 0 }).subtracting(leases).sorted() {
-      leases.insert(lease)
+    for lease in Set(page.lazy.map(\.lease).filter { $0 != 0 }).subtracting(writtenLeases).sorted() {
+      writtenLeases.insert(lease)
       let ttl = try await etcd.grantedTTL(ofLease: lease)
       // Skip a lease that has ended since the exported revision, because its TTL is no longer known.
       if ttl > 0 {

@@ -103,7 +103,7 @@ package struct KeyFile: KeyPages {
   private mutating func read() async throws -> [KeyValue]? {
     let keys = isStarted ? try await text.nextJSON().map { try records.keys(in: $0, &text) } : try await start()
     for kv in keys ?? [] {
-      if let warning = Self.warning(ofSizeOf: kv, in: text.name) { try text.warnOfWhole(warning, kind: warning) }
+      if let warning = Self.warning(ofSizeOf: kv, in: text.name) { try text.warnOnce(warning, kind: warning) }
     }
     return keys
   }
@@ -119,7 +119,7 @@ package struct KeyFile: KeyPages {
       // Suggest --into only if all names are relative, because it would also move the absolute ones.
       let advice = keys.allSatisfy(isRelative) ? "; add `--into .` to silence this warning" : ""
       let newName = Quoting.quoted(directory + name)
-      try text.warnOfWhole(
+      try text.warnOnce(
         """
         \(Quoting.quoted(name)) in \(text.name) is relative to the current directory, so it becomes \
         \(newName)\(advice)
@@ -178,7 +178,7 @@ package struct KeyFile: KeyPages {
     case .yaml: return try keys(inYAML: await text.rest())
     case .ndjson:
       records.isMeantAsText = true
-      return []
+      return []  // Later reads return the records.
     case .json:
       guard let first = try await text.nextJSON() else { return nil }
       if requestedFormat == nil, let format = UnsupportedFileFormat(first) { throw text.error(format) }

@@ -19,7 +19,7 @@ package enum KeyFileFormat: String, FlagChoice {
     let isYAML = ending == "yaml" || ending == "yml"
     var envAssignment: some RegexComponent { /(export\s+)?["']?[\w.\/-]+["']?\s*=/ }
     var yamlStart: some RegexComponent { /---|%YAML|[-?] |("[^"]*"|'[^']*'|[^,;=\t]+):(\s|$)/ }
-    // `export` writes records by default, even to a file with another extension.
+    // Test for records first, because `export` writes them by default, whatever the file's extension.
     if first.hasPrefix("{\"key") || first.hasPrefix("{\"lease\"") {
       self = .json
     } else if isYAML {

@@ -39,7 +39,7 @@ package struct KeyFileText {
 
   var endsWithoutNewline: Bool { input.endsWithoutNewline }
 
-  /// Peeks at the first lines, trimmed; nil if all are blank. JSON needs only one line, so a pipe isn't waited for.
+  /// Peeks at the first lines, trimmed; nil if all are blank. Stops at JSON's first line, as a pipe may block.
   package mutating func head() async throws -> [String]? {
     var head: [String] = []
     var contentLineCount = 0
@@ -176,7 +176,7 @@ package struct KeyFileText {
 
   /// Warns about a line, once for each `kind`. `problem` completes the sentence "line N of FILE …".
   package mutating func warn(_ problem: String, kind: String, line: Int? = nil) throws(ShellError) {
-    try warnOfWhole("line \(line ?? self.line) of \(name) \(problem)", kind: kind)
+    try warnOnce("line \(line ?? self.line) of \(name) \(problem)", kind: kind)
   }
 
   /// Shows a note about how a line is interpreted, once for each `kind`.
@@ -192,7 +192,7 @@ package struct KeyFileText {
     if shownKinds.insert(kind).inserted { try showPossibleMistake("\(subject) \(problem)".escapingControls) }
   }
 
-  mutating func warnOfWhole(_ message: String, kind: String) throws(ShellError) {
+  mutating func warnOnce(_ message: String, kind: String) throws(ShellError) {
     if shownKinds.insert(kind).inserted { try warn(message.escapingControls) }
   }
 

@@ -59,7 +59,7 @@ package struct KeyFolder {
     /// Paths relative to the folder.
     var files: [String] = []
     var hidden: [String] = []
-    var empty: [String] = []
+    var emptyDirectories: [String] = []
   }
 
   /// - Parameter followsLinks: true to follow links that stay within the folder, as in a volume of Kubernetes.
@@ -69,7 +69,7 @@ package struct KeyFolder {
     func add(_ directory: String, within parents: [String]) throws {
       try Task.checkCancellation()
       let entries = try disk.entries(in: "\(path)/\(directory)")
-      if entries.isEmpty, !directory.isEmpty { listing.empty.append(directory) }
+      if entries.isEmpty, !directory.isEmpty { listing.emptyDirectories.append(directory) }
       for (entry, isKnownFile) in entries {
         let name = directory + entry
         if entry.utf8.first == UInt8(ascii: ".") {
@@ -127,7 +127,7 @@ package struct KeyFolder {
         try warn("\(Quoting.quoted(name.utf8)) in \(path) looks like a backup or system file, but is treated as a key")
       }
       // Warn of an empty directory, because in a Git checkout it is usually a submodule whose files are missing.
-      if let name = listing.empty.first {
+      if let name = listing.emptyDirectories.first {
         try warn("the subdirectory \(Quoting.quoted(name.utf8)) in \(path) is empty")
       }
       var hidden = ChangeSet.Sample()
@@ -164,7 +164,7 @@ package struct KeyFolder {
       if withBlankLastLine.count > 0 {
         note("files in \(path) end in a blank line, so their values end in a newline: \(withBlankLastLine.listed)")
       }
-      let submodules = listing.empty.filter { GitSubmodule.isDeclared(at: "\(path)/\($0)") }
+      let submodules = listing.emptyDirectories.filter { GitSubmodule.isDeclared(at: "\(path)/\($0)") }
       return KeptKeys(
         keys, skipped: listing.hidden.map { directory + "\($0)/".utf8 },
         missingSubmodules: submodules.map { directory + $0.utf8 })
@@ -235,7 +235,7 @@ package struct KeyFolder {
       matching: present.filter { names.contains(Array($0.utf8)) })
   }
 
-  /// Makes the folder's files equal to the keys, after ``checkNames(of:)``. Leaves equal files untouched.
+  /// Makes the folder's files match the keys, and skips unchanged files. Call ``checkNames(of:)`` first.
   package func write(_ keys: [KeyValue], over files: Files) throws {
     do {
       let rights = commonRights(of: files.matching)
@@ -287,7 +287,7 @@ package struct KeyFolder {
     rights?.apply(toDirectory: directory)
   }
 
-  /// Removes the name first, so that a link is not followed.
+  /// Creates an empty file. Any existing one is removed first, so that a symbolic link is not followed.
   private func createAnew(_ file: String) throws(DiskError) -> any DiskFile {
     try? disk.remove(file)
     return try disk.open(file, .create)

@@ -3,7 +3,7 @@ import EtcdAPI
 import Keyspace
 import ShellLanguage
 
-/// The keys of a file that is read whole. In a file written by hand, a duplicate key is probably a mistake.
+/// Collects the keys of a file. It reports a key with two different values, because that is probably a mistake.
 struct KeyList {
   private(set) var keys: [KeyValue] = []
   /// Where each key first occurred. Keyed by byte arrays, because `Data` hashes only its first 80 bytes.
@@ -21,8 +21,8 @@ struct KeyList {
       return keys.append(KeyValue(key, value))
     }
     if keys[first.index].value == value { return }
-    let scriptProblem = "gives \(Quoting.shown(Array(key))) a second value"
-    let problem = "repeats the key \(Quoting.shown(Array(key))) with a different value"
+    let scriptProblem = "gives \(Quoting.shown(Array(key))) a second value"  // Stable, as scripts may match it.
+    let problem = "repeats the key \(Quoting.shown(Array(key))) with a different value"  // For a terminal.
     guard lastWins else {
       throw text.flaw(
         scriptProblem, plainly: problem, cause: first.line.map { "the first value is on line \($0)" },

@@ -66,26 +66,24 @@ struct KeyRecords {
     guard let first = records.first(where: { $0["value"] != nil }) ?? records.first, first["flags"] == nil else {
       return  // Consul's records, which have flags, always use the same encoding.
     }
-    let key = first.index(of: "key")
-    let value = first.index(of: "value")
-    let revision = first.index(of: "create_revision")
-    guard let key, let value else { return }
-    if let revision, revision > key {
+    guard let keyIndex = first.index(of: "key"), let valueIndex = first.index(of: "value") else { return }
+    let revisionIndex = first.index(of: "create_revision")
+    if let revisionIndex, revisionIndex > keyIndex {
       // etcdctl puts the revisions before the value, and `export` puts them after it.
-      isBase64 = revision < value
+      isBase64 = revisionIndex < valueIndex
       return
     }
     isBase64 = false
     let couldBeBase64 = records.allSatisfy { $0["key"]?.base64 != nil && ($0["value"] ?? .text([])).base64 != nil }
-    if couldBeBase64, revision != nil {
+    if couldBeBase64, revisionIndex != nil {
       throw text.flaw(
         "could be text or Base64", plainly: "is ambiguous: the data could be plain text or Base64",
         cause:
           "etcdctl writes Base64 and `export` writes plain text, but the order of the fields matches neither")
     }
-    // Any word of four or eight letters is valid Base64, but it rarely decodes to printable text.
+    // Also require that the keys decode to printable text, because any word of four or eight letters is valid Base64.
     let looksEncoded = couldBeBase64 && records.allSatisfy { $0["key"]?.base64?.isPrintable == true }
-    defer { isMeantAsText = true }
+    defer { isMeantAsText = true }  // Once these records pass as text, later ones get at most a warning.
     guard looksEncoded else { return }
     let remedy = "if the data is Base64, rename the fields to key_base64 and value_base64"
     guard isMeantAsText else {
@@ -114,8 +112,9 @@ struct KeyRecords {
         plainly: "has only \(share); it may have been written by `get --limit`", line: text.line)
     }
     var keys: [KeyValue] = []
+    let isEtcdctlFormat = response["prev"] == nil  // Only etch's plain-text formats have the field `prev`.
     for record in records {
-      if let kv = try key(in: record, isBase64: response["prev"] == nil, &text) { keys.append(kv) }
+      if let kv = try key(in: record, isBase64: isEtcdctlFormat, &text) { keys.append(kv) }
     }
     return keys
   }
@@ -134,7 +133,7 @@ struct KeyRecords {
       text.note("has Consul flags, which are ignored because etcd cannot store them", kind: "flags", line: line)
     }
     let isConsul = flags != nil
-    let file = text
+    let file = text  // An immutable copy for `field` to capture.
     let ttl = record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 }
     func field(_ name: String, isBase64: Bool) throws(ShellError) -> Data? {
       let encoded = record[name + "_base64"].flatMap { $0.isJSONNull ? nil : $0 }

@@ -26,14 +26,13 @@ package struct MapLayout: Equatable {
   /// Compares two values. With a depth, JSON whitespace is ignored, because a map doesn't preserve it.
   package func isSame(_ one: Data, _ other: Data) -> Bool {
     if one == other { return true }
-    guard depth != nil, let one = try? Self.structure(in: one)?.json(),
-      let other = try? Self.structure(in: other)?.json()
+    guard depth != nil, let one = try? Self.jsonObjectOrArray(in: one)?.json(),
+      let other = try? Self.jsonObjectOrArray(in: other)?.json()
     else { return false }
     return one.utf8.elementsEqual(other.utf8)
   }
 
-  /// Parses a value that is a JSON object or array; nil for any other value.
-  private static func structure(in value: Data) -> Document? {
+  private static func jsonObjectOrArray(in value: Data) -> Document? {
     guard let first = value.first(where: { $0 > 0x20 }), "{[".utf8.contains(first) else { return nil }
     return try? Document(json: Array(value))
   }
@@ -68,7 +67,7 @@ package struct MapLayout: Equatable {
       let line = member.place?.line
       var name: String { Quoting.shown(Array(key)) }
       if level < depth ?? .max, let inner = parts(of: member.value) {
-        // A name with an inner slash looks like a complete key, so the map may be meant as its value.
+        // Mention the split if the name has an inner slash, because it may be a complete key with the map as its value.
         if depth == nil, member.value.members != nil, member.key.dropFirst().dropLast().contains(Self.slash) {
           text.note(
             "has a map at \(name), which is split into keys; use --depth \(level) to store it as one JSON value",
@@ -116,8 +115,8 @@ package struct MapLayout: Equatable {
       guard level < min(depth ?? .max, Self.levelsMax), let slash = Self.splittingSlash(in: name),
         !names.contains(name[..<slash])
       else {
-        let structure = level == depth ? Self.structure(in: value) : nil  // At the last level, JSON is embedded.
-        let withinLimit = structure.flatMap { $0.fits(in: Self.levelsMax) ? $0 : nil }
+        let structure = level == depth ? Self.jsonObjectOrArray(in: value) : nil  // The last level embeds JSON.
+        let withinLimit = structure.flatMap { $0.fits(inLevels: Self.levelsMax) ? $0 : nil }
         members.append(Document.Member(name, withinLimit ?? .text(value)))
         continue
       }
@@ -134,7 +133,7 @@ package struct MapLayout: Equatable {
     return members
   }
 
-  /// The first slash that ``joined(_:_:)`` would put back: one between two other bytes.
+  /// The first slash that is not leading, trailing or doubled. Only such a slash is restored when the map is imported.
   private static func splittingSlash(in name: ArraySlice<UInt8>) -> Int? {
     name.indices.dropFirst().dropLast().first { name[$0] == slash && name[$0 - 1] != slash && name[$0 + 1] != slash }
   }
@@ -166,9 +165,9 @@ extension Document {
     }
   }
 
-  fileprivate func fits(in levels: Int) -> Bool {
+  fileprivate func fits(inLevels levels: Int) -> Bool {
     guard let children = items ?? members?.map(\.value) else { return true }
-    return levels > 0 && children.allSatisfy { $0.fits(in: levels - 1) }
+    return levels > 0 && children.allSatisfy { $0.fits(inLevels: levels - 1) }
   }
 
   /// Gives YAML's `~` and `True` their JSON spellings. Readers of YAML disagree on `no` and `007`, so these stay texts.

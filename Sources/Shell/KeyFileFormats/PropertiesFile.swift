@@ -22,7 +22,7 @@ enum PropertiesFile {
       // `popFirst` has advanced `startIndex`, which is now the one-based number of this line.
       let lineNumber = lines.startIndex
       guard let first = part.first, !"#!".utf8.contains(first) else { continue }
-      // Java would silently read a conflict marker as a property.
+      // Refuse a Git conflict marker, which Java's rules would silently read as a property.
       if part.starts(with: "<<<<<<< ".utf8) {
         throw text.flaw(
           "begins a conflict of git", plainly: "has a git conflict marker", remedy: "resolve the merge conflict first",

@@ -6,7 +6,7 @@ import Keyspace
 ///     --strip /prod --into /staging      /prod/db/port  ->  /staging/db/port
 ///     --into /copy                       /prod/db/port  ->  /copy/prod/db/port
 package struct Renaming {
-  /// Directories with their slashes; empty for none.
+  /// The prefixes to remove and to add. Each ends in a slash, or is empty if its flag is absent.
   package let strip: Data
   package let into: Data
 
@@ -31,7 +31,8 @@ package struct Renaming {
   package func oldNames(of key: Data) -> [Data] {
     guard key.starts(with: into) else { return [] }
     let rest = key.dropFirst(into.count)
-    return keepsOrder ? [strip + rest] : [Data(rest), [DirectoryPath.separator] + rest]
+    let isOneToOne = keepsOrder
+    return isOneToOne ? [strip + rest] : [Data(rest), [DirectoryPath.separator] + rest]
   }
 
   /// The name in an export, which `--into` turns into the key again; nil for a key outside the stripped directory.

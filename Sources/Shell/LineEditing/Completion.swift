@@ -40,7 +40,7 @@ public struct Completion: Sendable {
     public var display: String
     /// A short description, shown next to the label.
     public var description: String?
-    /// Whether to add a space when it ends the line. A directory has none, because its path usually continues.
+    /// True for a finished word, which gets a space after it at the end of the line. False for a directory.
     public var isWhole: Bool
     /// Fetches one line to show below the menu, such as the start of a value. It runs in the background while this
     /// candidate is selected, and is cancelled when the selection moves. The editor escapes control characters.
@@ -63,7 +63,7 @@ extension Completion {
   /// Why candidates may be missing; nil if the list is complete.
   var footer: String? { isPartial ? "searching…" : failure ?? note }
 
-  /// The common prefix of all insertions, by whole characters.
+  /// The completer's `shared` text if it gave one, or else the common prefix of all insertions.
   var commonPrefix: String {
     if let shared { return shared }
     guard let first = candidates.first else { return "" }

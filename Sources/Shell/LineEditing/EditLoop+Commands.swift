@@ -3,7 +3,7 @@ import Platform
 
 // The return values that libedit expects from a command.
 private let refresh = UInt8(CC_REFRESH)
-private let newLine = UInt8(CC_NEWLINE)
+private let endLine = UInt8(CC_NEWLINE)
 private let unchanged = UInt8(CC_NORM)
 
 extension EditLoop {
@@ -59,7 +59,7 @@ extension EditLoop {
     }
     add("etch-last-character", "Move to the last character") { line, _ in EditLoop.of(line!).moveToLastCharacter() }
     add("etch-undo", "Undo the last change") { line, _ in EditLoop.of(line!).undo() }
-    add("etch-edit-line", "Edit the line in an external editor") { line, _ in EditLoop.of(line!).editElsewhere() }
+    add("etch-edit-line", "Edit the line in an external editor") { line, _ in EditLoop.of(line!).openInEditor() }
     add("etch-suspend", "Suspend the program") { line, _ in EditLoop.of(line!).suspend() }
   }
 
@@ -85,7 +85,7 @@ extension EditLoop {
       .scalar(.control("F")) where suggestedRest != nil, .right where suggestedRest != nil:
       binding = .acceptSuggestion
     case .scalar(let scalar):
-      // The C1 control codes are reserved for `KeyBinding`.
+      // Drop the C1 control codes, because they are reserved for `KeyBinding`.
       return (0x80..<0xa0).contains(scalar.value) ? nil : wchar_t(scalar.value)
     case .paste(let text):
       pasted = text
@@ -108,11 +108,11 @@ extension EditLoop {
       el_winsertstr(line, wide("\n"))
       return refresh
     }
-    // The keys that vi's `.` replays can include the Enter of earlier lines, which must not run again.
+    // Ignore an Enter replayed by vi's repeat command (`.`), because it was typed for an earlier line.
     if isRepeatingChange { return unchanged }
     el_cursor(line, Int32(text.count - cursor))
     el_winsertstr(line, wide("\n"))
-    return newLine
+    return endLine
   }
 
   private func clearScreen() -> UInt8 {
@@ -182,10 +182,10 @@ extension EditLoop {
   }
 
   /// Ends the line, so that the caller can open it in another program.
-  private func editElsewhere() -> UInt8 {
+  private func openInEditor() -> UInt8 {
     guard prompt().isForCommand else { return unchanged }
     ending = .editor(lineAndCursor().line)
-    return newLine
+    return endLine
   }
 
   private func suspend() -> UInt8 {
@@ -199,7 +199,7 @@ extension EditLoop {
     waitForForeground()
     editline_set_edit_mode(line, 1)
     SystemCalls.write(ANSI.enableBracketedPaste, to: output)
-    measure()
+    updateScreenSize()
     return refresh
   }
 }

@@ -10,7 +10,7 @@ struct CompletionSearch {
   /// True if Tab has started the search. Otherwise its result must not change the line.
   let mayInsert: Bool
   /// The newest result, until it is shown.
-  var arrived: Completion?
+  var pendingResult: Completion?
 }
 
 extension EditLoop {
@@ -19,7 +19,7 @@ extension EditLoop {
 
   /// Tab: inserts as much as is certain, and opens the menu. If that changes nothing, selects the next candidate.
   func complete() -> UInt8 {
-    // The menu may be out of date, because keys that vi's `.` replays bypass the reader that narrows it.
+    // Bring the menu up to date first, because vi's repeat command (`.`) edits the line without narrowing it.
     narrowMenu()
     let wasOpen = menu?.candidates.isEmpty == false
     let needsNewCandidates = !wasOpen || (isNarrowing && menu?.selection == nil)
@@ -27,7 +27,7 @@ extension EditLoop {
       awaitCandidates()
       if let menu, menu.completion.isPartial { return UInt8(CC_REFRESH) }
     }
-    if !insertCertainText(), wasOpen { moveSelection(.next) }
+    if !insertUnambiguousText(), wasOpen { moveSelection(.next) }
     return UInt8(CC_REFRESH)
   }
 
@@ -40,7 +40,7 @@ extension EditLoop {
   /// Uses a result that has arrived in the background.
   func takeLateCompletion() {
     guard takeCandidates(), completionSearch?.mayInsert == true else { return }
-    if insertCertainText() { prepareForKey() }
+    if insertUnambiguousText() { prepareForKey() }
   }
 
   func startCompletionSearch(in line: UndoStack.State, mayInsert: Bool) {
@@ -64,7 +64,7 @@ extension EditLoop {
     startCompletionSearch(in: lineState, mayInsert: true)
     let deadline = ContinuousClock.now + Self.completionTimeout
     while !isCancelled, !decoder.holdsInterrupt, waitForInput() {
-      guard let result = completionSearch?.arrived else { continue }
+      guard let result = completionSearch?.pendingResult else { continue }
       guard takeCandidates() else { return closeMenu() }
       if !result.isPartial { return }
       guard result.isWorthWaitingFor, .now < deadline else { break }
@@ -77,10 +77,10 @@ extension EditLoop {
 
   /// Puts the search's newest result in the menu. Returns false if there is nothing new to show.
   private func takeCandidates() -> Bool {
-    guard let search = completionSearch, let result = completionSearch?.arrived.take() else { return false }
+    guard let search = completionSearch, let result = completionSearch?.pendingResult.take() else { return false }
     let word = CompletedWord(line: search.line, offsets: result.replacing)
     let newMenu = menu?.updated(with: result) ?? CompletionMenu(result, word: word)
-    // A character such as a semicolon begins another word, which the user has not asked to complete.
+    // Discard a result for another word, as after typing a semicolon, because the user has not asked to complete it.
     let isOtherWord = newMenu.word.range != word.range
     if isOtherWord || (newMenu.candidates.isEmpty && result.footer == nil) {
       if search.mayInsert { SystemCalls.write(ANSI.bell, to: output) }
@@ -93,7 +93,7 @@ extension EditLoop {
   }
 
   /// Inserts the only candidate, or the common prefix of several. Returns false if there is nothing to insert.
-  private func insertCertainText() -> Bool {
+  private func insertUnambiguousText() -> Bool {
     guard let menu, menu.selection == nil, !menu.completion.isPartial else { return false }
     // If the list is incomplete, trust only the completer's `shared` prefix, as missing candidates may begin otherwise.
     let isComplete = menu.completion.footer == nil

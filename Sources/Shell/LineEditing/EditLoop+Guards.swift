@@ -4,7 +4,7 @@ import CEditline
 extension EditLoop {
   /// Repairs libedit's cursor and buffer. Call it before each key, and after changing the line outside of a command.
   func prepareForKey() {
-    // In vi mode, `ed-move-to-end` on an empty line moves the cursor before the start, where the next command writes.
+    // Move the cursor back into the buffer. In vi mode, `ed-move-to-end` on an empty line leaves it before the start.
     let info = el_wline(line)!.pointee
     if info.cursor < info.buffer { el_cursor(line, Int32(info.buffer - info.cursor)) }
     reserveCapacity(forLength: info.lastchar - info.buffer)
@@ -26,8 +26,8 @@ extension EditLoop {
     el_cursor(line, cursor - Int32(length))
   }
 
-  /// vi's `$`. On an empty line, libedit's own command moves the cursor before the start, and `.` can run the next
-  /// command without ``prepareForKey()`` in between.
+  /// vi's `$`. It does nothing on an empty line, where libedit would move the cursor before the start.
+  /// ``prepareForKey()`` can't always repair that, because it isn't called between the commands that vi's `.` replays.
   func moveToLastCharacter() -> UInt8 {
     if lineAndCursor().line.isEmpty { return UInt8(CC_NORM) }
     return forward(to: .lastCharacter)

@@ -19,9 +19,9 @@ extension EditLoop {
     var content = content()
     let isAtEnd = content.cursor == content.line.count
     suggestion = nil
-    if content.line.isEmpty, let nextSuggestion {
-      suggestion = ([], nextSuggestion)
-      content.hint = Cell.cells(plain: nextSuggestion.unicodeScalars, style: configuration.dim)
+    if content.line.isEmpty, let emptyLineSuggestion {
+      suggestion = ([], emptyLineSuggestion)
+      content.hint = Cell.cells(plain: emptyLineSuggestion.unicodeScalars, style: configuration.dim)
     } else if isAtEnd && content.status == nil && !content.line.isEmpty && menu?.selection == nil {
       let text = String(String.UnicodeScalarView(content.line))
       if content.line.count == typedLength,  // Suggest only after typing, and not after a deletion.
@@ -46,7 +46,7 @@ extension EditLoop {
   }
 
   /// The maximum length of a line that is highlighted. Highlighting a long pasted value would slow down typing.
-  private static let highlightedLength = 4096
+  private static let maxHighlightedLength = 4096
 
   /// The prompt and the line, without hints and candidates.
   func content() -> Layout.Content {
@@ -56,12 +56,12 @@ extension EditLoop {
     content.continuation = Cell.cells(sgr: prompt.continuation)
     content.right = Cell.cells(sgr: prompt.rightText)
     (content.line, content.cursor) = lineAndCursor()
-    if prompt.isForCommand, content.line.count <= Self.highlightedLength {
+    if prompt.isForCommand, content.line.count <= Self.maxHighlightedLength {
       let highlights = configuration.highlighter(String(String.UnicodeScalarView(content.line)))
       if !highlights.isEmpty { content.styles = Highlight.styles(of: content.line, highlights) }
     }
     if let historySearch {
-      content.status = content.line.count  // The index at which the search's status line begins.
+      content.status = content.line.count
       content.line += "\n\(historySearch.status)".unicodeScalars
     } else if let pendingViSearch {
       content.status = content.line.count
@@ -87,14 +87,14 @@ extension EditLoop {
     UnsafeBufferPointer(start: text, count: count).map { Unicode.Scalar(wide: $0) ?? "\u{fffd}" }
   }
 
-  func measure() {
+  func updateScreenSize() {
     var size = winsize()
     guard ioctl(output, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0, size.ws_row > 0 else { return }
     screen = (Int(size.ws_col), Int(size.ws_row))
   }
 
   func resize() {
-    measure()
+    updateScreenSize()
     SystemCalls.write(painter.eraseAfterResize(columns: screen.columns), to: output)
   }
 }

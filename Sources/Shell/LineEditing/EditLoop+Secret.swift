@@ -4,7 +4,7 @@ import CEditline
 extension EditLoop {
   /// Reads a line without showing or saving it. Nil after Ctrl-C, or Ctrl-D on an empty line.
   func readSecret() -> String? {
-    measure()
+    updateScreenSize()
     el_reset(line)
     editline_set_edit_mode(line, 1)
     defer {
@@ -12,7 +12,7 @@ extension EditLoop {
       SystemCalls.write(painter.leave(), to: output)
     }
     var secret: [Unicode.Scalar] = []
-    handleWhileReading()
+    handleMessagesWhileReading()
     if isCancelled { return nil }
     while true {
       while let key = decoder.next() {

@@ -15,7 +15,7 @@ final class EditLoop {
   let input: Int32
   let output: Int32
   let mailbox: Mailbox
-  let line: OpaquePointer
+  let line: OpaquePointer  // libedit's `EditLine` handle.
   let history: History
   private let nullFile: UnsafeMutablePointer<FILE>
 
@@ -37,7 +37,7 @@ final class EditLoop {
   /// The rest of a history entry, suggested after this line.
   var suggestion: (line: [Unicode.Scalar], rest: String)?
   /// Suggested while the next line is empty.
-  var nextSuggestion: String?
+  var emptyLineSuggestion: String?
   var menu: CompletionMenu?
   var pasted = ""
   /// The text that the current line begins with, until it is inserted.
@@ -157,19 +157,19 @@ final class EditLoop {
     switch message {
     case .print(let text): SystemCalls.write(text, to: output)
     case .flush(let done): done()
-    case .read(let request): request.answer(answer(request, with: readLine))
-    case .readSecret(let request): request.answer(answer(request, with: readSecret))
+    case .read(let request): request.answer(serve(request, with: readLine))
+    case .readSecret(let request): request.answer(serve(request, with: readSecret))
     case .close(let done): onClose = done
     case .cancel(let id): cancelledRequests.insert(id)
     case .continued:
       waitForForeground()
       TerminalGuard.stopFlowControl(input)
-    case .suggest(let line): nextSuggestion = line
+    case .suggest(let line): emptyLineSuggestion = line
     case .completed, .previewed, .resized, .redraw: break
     }
   }
 
-  private func answer<Answer>(_ request: Mailbox.Request<Answer>, with read: () -> Answer) -> Answer {
+  private func serve<Answer>(_ request: Mailbox.Request<Answer>, with read: () -> Answer) -> Answer {
     currentRequest = request.id
     arrivedWithRequest = waiting
     waiting = []
@@ -191,7 +191,7 @@ final class EditLoop {
   }
 
   /// Handles messages while a line is being edited.
-  func handleWhileReading() {
+  func handleMessagesWhileReading() {
     var printed = ""
     var flushed: [@Sendable () -> Void] = []
     let messages = arrivedWithRequest + mailbox.take()
@@ -201,8 +201,9 @@ final class EditLoop {
       case .print(let text): printed += text
       case .flush(let done): flushed.append(done)
       case .cancel(let id): cancelledRequests.insert(id)
-      case .suggest(let line): nextSuggestion = line
-      case .completed(let id, let completion) where id == completionSearch?.id: completionSearch?.arrived = completion
+      case .suggest(let line): emptyLineSuggestion = line
+      case .completed(let id, let completion) where id == completionSearch?.id:
+        completionSearch?.pendingResult = completion
       case .previewed(let id, let text) where id == previewRequest?.id: menu?.preview = text
       case .completed, .previewed, .redraw: break
       case .resized: resize()
@@ -227,7 +228,7 @@ final class EditLoop {
 
   private func readLine() -> Input {
     do { try history.load() } catch { show(above: history.errorMessage(error)) }
-    measure()
+    updateScreenSize()
     isBeginningLine = true
     undoStack = UndoStack()
     historyWalk = nil
@@ -236,7 +237,7 @@ final class EditLoop {
     let text = el_wgets(line, &length)
     closeMenu()
     historySearch = nil
-    nextSuggestion = nil
+    emptyLineSuggestion = nil
     switch ending {
     case .interrupted?:
       finish(mark: isCancelled ? "" : "^C")
@@ -295,7 +296,7 @@ final class EditLoop {
         return nil
       }
     }
-    if !arrivedWithRequest.isEmpty { handleWhileReading() }
+    if !arrivedWithRequest.isEmpty { handleMessagesWhileReading() }
     if needsReview { show() }
     if isEntered { return wchar_t(UInt8(ascii: "\r")) }
     while true {
@@ -378,7 +379,7 @@ final class EditLoop {
 
   /// Waits for keys or messages and handles them. Returns false if the terminal was closed.
   func waitForInput() -> Bool {
-    // Frequent messages must not keep extending the timeout for a single ESC.
+    // Measure the timeout for a single ESC from the last input, so that frequent messages don't keep extending it.
     let expiry = decoder.timeout.map { lastInput + .milliseconds($0) }
     let ready = poll(forInput: true, milliseconds: expiry.map(Self.milliseconds(until:)) ?? -1)
     if JobControl.isInBackground(of: input) {
@@ -393,7 +394,7 @@ final class EditLoop {
     } else if let expiry, expiry <= .now {
       decoder.expire()
     }
-    if ready.messages { handleWhileReading() }
+    if ready.messages { handleMessagesWhileReading() }
     return true
   }
 

@@ -46,7 +46,7 @@ enum KeyBinding: UInt8, CaseIterable {
   }
 
   /// The command in vi's command mode. libedit's own movements suit this mode, because they never move the cursor past
-  /// the last character. They do the same in insert mode, which is why ``command`` replaces some of them.
+  /// the last character. That limit is wrong for insert mode, so ``command`` replaces some of them.
   var commandInCommandMode: String {
     switch self {
     case .previousHistory: "etch-prev-history"

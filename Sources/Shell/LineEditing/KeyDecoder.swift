@@ -23,7 +23,7 @@ struct KeyDecoder {
   private var head = 0  // The index of the first byte that is not yet decoded.
   private var pasted: [UInt8]?  // The text of a paste so far; nil outside a paste.
   private var isExpired = false
-  private var beginsSequence = false
+  private var lastKeyWasPrefix = false
   /// True if the key that `next()` last returned follows a prefix key: Ctrl-X, Ctrl-V or a single ESC.
   private(set) var isInSequence = false
 
@@ -48,7 +48,7 @@ struct KeyDecoder {
   var hasPendingInput: Bool { head < bytes.count }
 
   /// Call this if the last key was used on its own, so that it doesn't change the meaning of the next one.
-  mutating func endSequence() { beginsSequence = false }
+  mutating func endSequence() { lastKeyWasPrefix = false }
 
   /// Nothing followed in time, so pending input is decoded as it is.
   mutating func expire() { isExpired = true }
@@ -56,7 +56,7 @@ struct KeyDecoder {
   /// Whether Ctrl-C is in the input not yet decoded.
   var holdsInterrupt: Bool { pasted == nil && bytes[head...].contains(0x03) }
 
-  /// Drops the pending input from its first Enter on, up to a Ctrl-C.
+  /// Drops the first pending Enter and the input after it, but keeps everything from the next Ctrl-C on.
   mutating func dropPendingLineEnd() {
     guard pasted == nil, let start = bytes[head...].firstIndex(where: { $0 == 0x0d || $0 == 0x0a }) else { return }
     bytes.removeSubrange(start..<(bytes[start...].firstIndex(of: 0x03) ?? bytes.endIndex))
@@ -65,8 +65,8 @@ struct KeyDecoder {
   /// The next key; nil if more input is needed. Unknown sequences are skipped.
   mutating func next() -> Key? {
     guard let key = nextKey() else { return nil }
-    isInSequence = beginsSequence
-    beginsSequence = [.scalar(.escape), .scalar(.control("X")), .scalar(.control("V"))].contains(key)
+    isInSequence = lastKeyWasPrefix
+    lastKeyWasPrefix = [.scalar(.escape), .scalar(.control("X")), .scalar(.control("V"))].contains(key)
     return key
   }
 
@@ -161,7 +161,7 @@ struct KeyDecoder {
     let first = bytes[head]
     // In UTF-8, the number of leading one bits is the length of a multi-byte character.
     let length = (~first).leadingZeroBitCount
-    if bytes.count - head < length && !isExpired && Self.isPrefix(bytes[head...]) { return nil }
+    if bytes.count - head < length && !isExpired && Self.isStartOfUTF8Character(bytes[head...]) { return nil }
     switch decoder.decode(&rest) {
     case .scalarValue(let scalar):
       head += UTF8.width(scalar)
@@ -172,8 +172,7 @@ struct KeyDecoder {
     }
   }
 
-  /// Whether these bytes are the beginning of a character.
-  private static func isPrefix(_ bytes: ArraySlice<UInt8>) -> Bool {
+  private static func isStartOfUTF8Character(_ bytes: ArraySlice<UInt8>) -> Bool {
     (0xc2...0xf4).contains(bytes.first!) && bytes.dropFirst().allSatisfy { (0x80...0xbf).contains($0) }
   }
 

@@ -36,7 +36,7 @@ public final class LineEditor: Sendable {
       SignalWatch(number) { mailbox.post(message) }
     }
     if JobControl.isInBackground(of: input) {
-      thread.submit { Self.runOnceInForeground(configuration, input: input, output: output, mailbox: mailbox) }
+      thread.submit { Self.runWhenInForeground(configuration, input: input, output: output, mailbox: mailbox) }
     } else {
       let loop = try EditLoop(configuration: configuration, input: input, output: output, mailbox: mailbox)
       thread.submit { loop.run() }
@@ -49,7 +49,7 @@ public final class LineEditor: Sendable {
   }
 
   /// Starts the editor when the process reaches the foreground, because libedit changes the terminal's modes at once.
-  private static func runOnceInForeground(
+  private static func runWhenInForeground(
     _ configuration: Configuration, input: Int32, output: Int32, mailbox: Mailbox
   ) {
     mailbox.waitForForeground(of: input, printingTo: output)

@@ -10,12 +10,12 @@ final class Mailbox: Sendable {
     case readSecret(Request<String?>)
     /// The task that made this request was cancelled.
     case cancel(Int)
-    case completed(Int, Completion)
-    case previewed(Int, String?)
+    case completed(Int, Completion)  // A completion search's ID and result.
+    case previewed(Int, String?)  // A preview request's ID and result.
     case resized
     case redraw
     case suggest(String)
-    case continued
+    case continued  // The process received SIGCONT.
     case close(@Sendable () -> Void)
   }
 

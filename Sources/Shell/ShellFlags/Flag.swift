@@ -23,7 +23,7 @@ package struct Flag: Sendable {
   package var effects: Effects = []
   /// Overrides the ``placeholder`` that the flag's name and kind suggest.
   var valueName: String?
-  /// The value of a flag that may be given alone. Any other value must follow an equals sign, as in pflag.
+  /// The value that a bare `--flag` stands for. If this is set, an explicit value must be written as `--flag=VALUE`.
   package var valueIfOmitted: String?
 
   /// True if the next word is the flag's value, unless the value is in the flag's own word.

@@ -5,7 +5,7 @@ import Vocabulary
 package struct FlagReader {
   package let flags: [Flag]
   let commandName: String?
-  /// Whether the command takes a value, which may well begin with a dash.
+  /// Whether the command has a value argument, as `put` does. Such an argument may begin with a dash.
   package var takesValue = false
   /// Flags that are accepted, but never suggested in errors.
   package var unlistedFlags: [Flag] = []
@@ -60,7 +60,7 @@ package struct FlagReader {
 
   private typealias Visitor = (Flag, _ inlineValue: ArraySlice<UInt8>?) throws(ShellError) -> Void
 
-  /// Whether this is etch's own command line, before the command. Only its flags include `--from-snapshot`.
+  /// Whether these are the flags that start etch. They are recognized by `--from-snapshot`, which no other list has.
   private var isReadingLaunchFlags: Bool {
     commandName == nil && flags.contains { $0.name == GlobalFlags.snapshot.flag.name }
   }

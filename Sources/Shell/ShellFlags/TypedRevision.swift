@@ -18,7 +18,7 @@ package enum TypedRevision: Equatable {
       self = .now
     } else if Self.isNumber(digits), let number = Int64(digits), number > 0 {
       self = text.hasPrefix("-") ? .before(number) : .number(number)
-    } else if withTimes, let time = Self.clockTime(text) ?? Self.earlierTime(text) {
+    } else if withTimes, let time = Self.clockTime(text) ?? Self.relativeTime(text) {
       self = .time(time)
     } else {
       return nil
@@ -39,7 +39,7 @@ package enum TypedRevision: Equatable {
   }
 
   /// `5m`, `1h30m`, `2d`
-  private static func earlierTime(_ text: String) -> ClockTime? {
+  private static func relativeTime(_ text: String) -> ClockTime? {
     if text.last == "d", isNumber(text.dropLast()), let days = Int16(text.dropLast()), days > 0 {
       return .now - Int(days) * 86_400
     }

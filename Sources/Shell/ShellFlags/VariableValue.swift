@@ -23,7 +23,7 @@ extension FlagValues {
     throws(ShellError)
   {
     let text = environment[variable] ?? ""
-    // Quotes may be part of a password.
+    // Keep the quotes around a password, because they may be part of it.
     let isPassword = flag.name == GlobalFlags.password.flag.name
     let value = isPassword ? VariableValue.withoutCarriageReturn(text) : VariableValue.unwrapped(text)
     if value.isEmpty { return }

@@ -9,7 +9,7 @@ struct FirstHelp {
     let titleWidth = 9
     let nameWidth = 15
     let lines = sections.flatMap { title, commands in
-      commands.compactMap { session.table[$0] }.filter(applies).enumerated().map { index, command in
+      commands.compactMap { session.table[$0] }.filter(isAvailable).enumerated().map { index, command in
         HelpLayout.pad(index == 0 ? title : "", titleWidth) + HelpLayout.pad(command.name, nameWidth) + command.summary
           + "\n"
       }
@@ -24,7 +24,7 @@ struct FirstHelp {
   }
 
   private var sections: [(title: String, commands: [String])] {
-    // Members cannot be added to a single embedded node, and an embedded cluster is mainly for injecting faults.
+    // List `lab` commands instead of membership changes, because an embedded cluster is mainly for injecting faults.
     let members = session.node.isEmbedded ? ["lab kill", "lab start"] : ["member add", "member remove"]
     return [
       ("Keys", ["get", "put", "del", "ls", "browse", "edit", "log", "diff", "undo"]),
@@ -36,8 +36,8 @@ struct FirstHelp {
 
   private var groups: [Command.Group] {
     let others: [Command.Group] = [.locks, .auth, .maintenance, .session, .lab]
-    return others.filter { group in session.table.commands.contains { $0.group == group && applies($0) } }
+    return others.filter { group in session.table.commands.contains { $0.group == group && isAvailable($0) } }
   }
 
-  private func applies(_ command: Command) -> Bool { (try? Guards(of: session).checkPlace(of: command)) != nil }
+  private func isAvailable(_ command: Command) -> Bool { (try? Guards(of: session).checkPlace(of: command)) != nil }
 }

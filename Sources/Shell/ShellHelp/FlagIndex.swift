@@ -15,17 +15,17 @@ struct FlagIndex {
   func explanation(of name: String) -> String? {
     guard name.contains("-"), !Setting.all.contains(where: { $0.name == name }) else { return nil }
     let typed = name.hasPrefix("-") ? name : "--\(name)"
-    func isTyped(_ flag: Flag) -> Bool { typed == "--\(flag.name)" || typed == flag.shorthand.map { "-\($0)" } }
-    var uses = globalFlags.filter(isTyped).map { (flag: $0, commands: ["etch"]) }
+    func matchesName(_ flag: Flag) -> Bool { typed == "--\(flag.name)" || typed == flag.shorthand.map { "-\($0)" } }
+    var uses = globalFlags.filter(matchesName).map { (flag: $0, commands: ["etch"]) }
     for command in table.commands {
-      guard let flag = command.flags.first(where: isTyped) else { continue }
+      guard let flag = command.flags.first(where: matchesName) else { continue }
       if let index = uses.firstIndex(where: { $0.flag.name == flag.name && $0.flag.summary == flag.summary }) {
         uses[index].commands.append(command.name)
       } else {
         uses.append((flag, [command.name]))
       }
     }
-    uses += serveFlags().filter(isTyped).map { ($0, ["etch serve"]) }
+    uses += serveFlags().filter(matchesName).map { ($0, ["etch serve"]) }
     if uses.isEmpty { return nil }
     return uses.map(entry).joined(separator: "\n")
   }

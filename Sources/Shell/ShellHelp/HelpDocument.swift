@@ -53,7 +53,7 @@ struct HelpDocument: Sendable {
 extension HelpDocument {
   init(_ command: Command) {
     let flags = command.flags.map { "\($0.name) \($0.summary)" }
-    // etcd's commands say member where many people say node.
+    // Index the member commands under "node" too, because many people search for that word.
     let synonym = command.name.hasPrefix("member ") ? "node" : ""
     self.init(
       name: command.name, summary: command.summary, heading: nil, title: SearchText(command.name),

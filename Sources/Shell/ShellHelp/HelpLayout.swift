@@ -6,13 +6,13 @@ package struct HelpLayout {
   typealias Row = (label: String, text: String)
 
   /// The width in a pipe or a file.
-  private static let standardWidth = 80
+  private static let defaultWidth = 80
   /// Longer lines are hard to read, however wide the terminal is.
   private static let maximumWidth = 100
   /// A longer label gets a line of its own, so that it doesn't push every description to the right.
   private static let maximumLabelWidth = 28
 
-  var width = standardWidth
+  var width = defaultWidth
 
   /// Two indented columns, of which the second is wrapped.
   func list(_ rows: [Row]) -> String {

@@ -25,14 +25,14 @@ package struct HelpPage {
     if let command = table[query] { return page(command) }
     if hasManual, ["serve", "manual"].contains(query) {  // These two commands are not in the table.
       let usage = UsagePage.synopsis.filter { line, _ in line.hasPrefix("etch \(query)") }
-      return layout.list(usage) + "\n" + (related(HelpSearch(table: table).answers(for: query)) ?? "")
+      return layout.list(usage) + "\n" + (relatedList(HelpSearch(table: table).answers(for: query)) ?? "")
     }
     let finding = hasManual ? FindingEntry.named(query)?.text(in: layout) : nil
     // A hyphenated code can only mean the finding. A code such as `quota` is also searched for as an ordinary word.
     if let finding, query.contains("-") { return finding }
     let flags = FlagIndex(table: table, layout: layout, serveFlags: serveFlags)
     if let text = flags.explanation(of: query) ?? flags.explanation(ofVariable: query) { return text }
-    if query.hasPrefix("ETCH_"), let section = ManualPage.section(describingCode: query) { return text(of: section) }
+    if query.hasPrefix("ETCH_"), let section = ManualPage.section(mentioning: query) { return text(of: section) }
     if words.count == 1, query.hasPrefix("--") {
       throw ShellError("unknown flag: \(first.shown)", remedy: "use `options` to list the global flags", at: first)
     }
@@ -53,12 +53,12 @@ package struct HelpPage {
     }
     var section: ManualPage?
     if hasManual { section = ManualPage.section(titled: query) ?? answers.first?.section(about: SearchText(query)) }
-    var parts = [finding, section.map(text(of:)), relatedFlags, related(answers)].compactMap(\.self)
+    var parts = [finding, section.map(text(of:)), relatedFlags, relatedList(answers)].compactMap(\.self)
     if section == nil, let advice = sectionAdvice(among: answers, for: SearchText(query)) { parts.append(advice) }
     return definition(of: query) + parts.joined(separator: "\n")
   }
 
-  private func related(_ answers: [HelpSearch.Answer]) -> String? {
+  private func relatedList(_ answers: [HelpSearch.Answer]) -> String? {
     if answers.isEmpty { return nil }
     return "Related commands and manual pages:\n" + layout.list(answers.map { ("help \($0.name)", $0.summary) })
   }

@@ -51,8 +51,8 @@ struct HelpSearch {
   /// The relevance of each further recommendation, relative to the previous one.
   private static let decay = 0.85
   /// The weight of a document's own text beside a recommendation: enough to choose among the sections of a page.
-  private static let tieBreaker = 0.1
-  /// Caps the rarity of a synonym, which is rare only because the texts use another word for the same thing.
+  private static let tieBreakWeight = 0.1
+  /// Caps the rarity of a word with recommendations, which may be rare only because the texts use a synonym.
   private static let maximumSynonymRarity = 3.0
   /// Boosts a document in which the words of the query occur next to each other.
   private static let phraseFactor = 1.3
@@ -93,7 +93,7 @@ struct HelpSearch {
     return Array(answers.prefix(Self.answerLimit))
   }
 
-  private func term(_ typed: String, in query: SearchText) -> Term {
+  private func term(_ queryStem: String, in query: SearchText) -> Term {
     var recommendations: [String: Double] = [:]
     func recommend(_ names: [String], startingAt first: Double) {
       var relevance = first
@@ -105,17 +105,17 @@ struct HelpSearch {
     // Skip the topics of a known phrase's single words: `certificate expiry` is not about the expiry of leases.
     let isKnownPhrase = query.stems.count != 1 && GlossaryEntry.defining(query) != nil
     if !isKnownPhrase {
-      for (words, names) in Self.topics where words.contains(typed) {
+      for (words, names) in Self.topics where words.contains(queryStem) {
         recommend(names, startingAt: Self.topicRelevance)
       }
     }
     // A glossary term counts if the query has all of its words, and is weighted by how much of the query it covers.
     for entry in GlossaryEntry.all {
-      for name in entry.names where name.contains(typed) && name.share(foundIn: query) == 1 {
+      for name in entry.names where name.contains(queryStem) && name.share(foundIn: query) == 1 {
         recommend(entry.references, startingAt: Self.definitionRelevance * query.share(foundIn: name))
       }
     }
-    let stem = recommendations.isEmpty ? completed(typed) : typed
+    let stem = recommendations.isEmpty ? completed(queryStem) : queryStem
     let frequency = Double(documents.count { $0.contains(stem) })
     var rarity = log(1 + Double(documents.count) / (1 + frequency))
     if !recommendations.isEmpty { rarity = min(rarity, Self.maximumSynonymRarity) }
@@ -134,7 +134,7 @@ struct HelpSearch {
     var matchCount = 0
     for term in terms {
       let textRelevance = document.relevance(of: term.stem, in: query) * (isSecondary ? Self.secondaryFactor : 1)
-      let relevance = max(textRelevance, term.recommendations[document.name] ?? 0) + textRelevance * Self.tieBreaker
+      let relevance = max(textRelevance, term.recommendations[document.name] ?? 0) + textRelevance * Self.tieBreakWeight
       if relevance > 0 { matchCount += 1 }
       score += term.rarity * relevance
     }

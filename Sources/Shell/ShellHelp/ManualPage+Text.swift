@@ -47,7 +47,7 @@ extension ManualPage {
     func widestCell(in column: Int) -> Int { rows.map { $0[column].columnCount }.max() ?? 0 }
     let widths = rows[0].indices.dropLast().map { widestCell(in: $0) + 2 }
     let indent = widths.reduce(0, +)
-    guard width - indent >= Self.narrowestColumn else { return Self.stacked(allRows, width: width) }
+    guard width - indent >= Self.minimumLastColumnWidth else { return Self.stacked(allRows, width: width) }
     return rows.flatMap { row in
       let left = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.columnCount) }.joined()
       return wrapped(row[row.count - 1], at: width - indent).enumerated().map { index, line in
@@ -56,7 +56,7 @@ extension ManualPage {
     }
   }
 
-  private static let narrowestColumn = 24
+  private static let minimumLastColumnWidth = 24
 
   /// Lays out a table that is too wide for columns: each row's first cell, followed by `heading: cell` lines.
   private static func stacked(_ rows: [[String]], width: Int) -> [String] {

@@ -63,7 +63,7 @@ package struct ManualPage: Sendable {
   }
 
   /// The first section that has this name between backticks.
-  static func section(describingCode name: String) -> ManualPage? {
+  static func section(mentioning name: String) -> ManualPage? {
     for page in all {
       guard let section = page.sections.first(where: { $0.texts.contains { $0.contains("`\(name)`") } }) else {
         continue

@@ -38,7 +38,7 @@ struct UsagePage {
   /// All flags and commands.
   var text: String {
     let commands = HelpPage(table: table, layout: layout).overview()
-    return [head(Self.synopsis), layout.lists(of: GlobalFlags.groups), layout.paragraph(Self.variables), commands]
+    return [header(Self.synopsis), layout.lists(of: GlobalFlags.groups), layout.paragraph(Self.variables), commands]
       .joined(separator: "\n")
   }
 
@@ -50,14 +50,14 @@ struct UsagePage {
       ("etch help getting-started", "read the tutorial, and enable shell completion"),
     ])
     return """
-      \(head(Self.waysToRun))
+      \(header(Self.waysToRun))
       TLS and authentication: --cacert FILE --cert FILE --key FILE --user NAME
       \(layout.paragraph(Self.variables))
       \(more)
       """
   }
 
-  private func head(_ rows: [HelpLayout.Row]) -> String { "etch - the shell for etcd\n\n" + layout.list(rows) }
+  private func header(_ rows: [HelpLayout.Row]) -> String { "etch - the shell for etcd\n\n" + layout.list(rows) }
 }
 
 extension CommandTable {

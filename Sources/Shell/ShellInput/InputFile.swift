@@ -21,9 +21,9 @@ package final class InputFile: Sendable {
   private let name: String
   private let isOwned: Bool
   private let state = Mutex(State())
-  /// Counts the pieces that may still be read ahead. Starts at zero and is raised at once, because a semaphore must not
+  /// How many more pieces may be read ahead. `init` signals it up from zero to `depth`, because a semaphore must not
   /// be destroyed below its initial value.
-  private let room = DispatchSemaphore(value: 0)
+  private let freeSlots = DispatchSemaphore(value: 0)
   /// Without O_NONBLOCK, opening a named pipe would wait for a writer, and Ctrl-C could not end that.
   static let openFlags = O_RDONLY | O_CLOEXEC | O_NONBLOCK
   private static let pieceSize = 256 << 10
@@ -34,7 +34,7 @@ package final class InputFile: Sendable {
     self.descriptor = descriptor
     self.name = name
     self.isOwned = isOwned
-    for _ in 0..<Self.depth { room.signal() }
+    for _ in 0..<Self.depth { freeSlots.signal() }
   }
 
   deinit {
@@ -50,7 +50,7 @@ package final class InputFile: Sendable {
       let (piece, isDone, failure) = take()
       if let failure { throw failure }
       if let piece {
-        room.signal()
+        freeSlots.signal()
         return piece
       }
       if isDone { return nil }
@@ -101,7 +101,7 @@ package final class InputFile: Sendable {
     state.withLock { state in
       guard state.isAtEnd else { return }
       state = State()
-      room.signal()  // Returns the slot that the end-of-file read used.
+      freeSlots.signal()  // Returns the slot that the end-of-file read used.
     }
   }
 
@@ -109,7 +109,7 @@ package final class InputFile: Sendable {
   package func dropTypedAhead() {
     tcflush(descriptor, TCIFLUSH)
     let discarded = state.withLock { exchange(&$0.pieces, with: []) }
-    for _ in discarded { room.signal() }
+    for _ in discarded { freeSlots.signal() }
   }
 
   /// Removes the oldest buffered piece, if any. The first call starts the reader thread.
@@ -137,7 +137,7 @@ package final class InputFile: Sendable {
 
   private func readAll() {
     while true {
-      room.wait()
+      freeSlots.wait()
       var failure: ShellError?
       let piece = [UInt8](unsafeUninitializedCapacity: Self.pieceSize) { buffer, count in
         var length = 0

@@ -84,7 +84,7 @@ package final class ScriptReader: LineInput {
   /// Reads more input until a statement is complete. Returns nil instead of waiting for the writer of a pipe.
   package func statementFromArrivedInput() async throws -> Statement? {
     let isRegularFile = size != nil
-    while !state.withLock({ $0.isAtEnd || $0.tokenizer.isLost }), isRegularFile || hasArrived() {
+    while !state.withLock({ $0.isAtEnd || $0.tokenizer.hasFatalError }), isRegularFile || hasArrived() {
       try await fill()
       if let statement = try bufferedStatement() { return statement }
     }
@@ -92,7 +92,7 @@ package final class ScriptReader: LineInput {
   }
 
   private static func step(_ state: inout State) throws(ShellError) -> (statement: Statement?, isDone: Bool) {
-    if state.tokenizer.isLost { return (nil, true) }  // It could not recover from an error.
+    if state.tokenizer.hasFatalError { return (nil, true) }
     var position = state.position
     defer { state.position = position }
     let result = state.input.withUnsafeBufferPointer { buffer -> Result<Statement?, ShellError> in
@@ -225,7 +225,7 @@ package final class ScriptReader: LineInput {
         let unsearched = state.input[max(state.position, state.searchedEnd)...]
         if let end = unsearched.firstIndex(of: UInt8(ascii: "\n")) {
           state.position = end + 1
-          state.tokenizer.passLine()
+          state.tokenizer.countRawLine()
           var line = rest[..<end]
           if line.last == UInt8(ascii: "\r") { line.removeLast() }
           return (Array(line), false)
@@ -260,7 +260,7 @@ package final class ScriptReader: LineInput {
       state.position = position
       for _ in 0..<count {
         state.lineNumber = state.tokenizer.line
-        state.tokenizer.passLine()
+        state.tokenizer.countRawLine()
       }
     }
   }

@@ -34,12 +34,12 @@ package struct TextFileReader {
     if isFirstPiece { hasCRLineEndings = usesCRLineEndings(text) }
     isFirstPiece = false
     if hasCRLineEndings { text = text.map { $0 == Self.carriageReturn ? Self.newline : $0 } }
-    if isFile { check(text) }
+    if isFile { validateUTF8(text) }
     return text
   }
 
   private func usesCRLineEndings(_ text: [UInt8]) -> Bool {
-    // If all of the text would be skipped as one comment, any CR before a final CRLF is enough, even in a pipe.
+    // Treat any CR before the last two bytes as a line end if the whole text would otherwise be a single comment.
     let isOneComment = text.first == UInt8(ascii: "#") && !text.dropLast().contains(Self.newline)
     if isOneComment { return text.dropLast(2).contains(Self.carriageReturn) }
     guard isFile, !text.contains(Self.newline) else { return false }
@@ -48,7 +48,7 @@ package struct TextFileReader {
   }
 
   /// Validates the complete lines as UTF-8. A partial line is deferred, as a character may continue in the next piece.
-  private mutating func check(_ text: [UInt8]) {
+  private mutating func validateUTF8(_ text: [UInt8]) {
     guard firstNonUTF8Line == nil else { return }
     // Try memchr first, because it is much faster than `lastIndex` if the text has no newline.
     guard memchr(text, Int32(Self.newline), text.count) != nil, let end = text.lastIndex(of: Self.newline) else {

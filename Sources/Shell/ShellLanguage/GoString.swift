@@ -13,14 +13,14 @@ public enum GoString {
       case UInt8(ascii: "\""): return (value, position)
       case UInt8(ascii: "\\"):
         guard position < bytes.count else { break }
-        try escape(bytes, &position, into: &value)
+        try unescape(bytes, &position, into: &value)
       default: value.append(byte)
       }
     }
     throw ShellError("a \" is never closed", at: Word([], column: start + 1))
   }
 
-  private static func escape(_ bytes: [UInt8], _ position: inout Int, into value: inout [UInt8]) throws(ShellError) {
+  private static func unescape(_ bytes: [UInt8], _ position: inout Int, into value: inout [UInt8]) throws(ShellError) {
     let letter = bytes[position]
     let column = position
     func badEscape() -> ShellError {

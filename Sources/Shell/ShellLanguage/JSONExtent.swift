@@ -31,7 +31,7 @@ struct JSONExtent {
     if !literal.isEmpty { return Self.literals.contains { $0.starts(with: literal + [byte]) } }
     if byte == UInt8(ascii: "\n") { return !endsWithLine && !nesting.isInString && beginsLikeJSON }
     guard isAtStartOfSecondLine else { return true }
-    return Self.isBlank(byte) || Self.beginsValue(byte) || Self.beginsLiteral(byte)
+    return Self.isBlank(byte) || Self.beginsNonLiteralToken(byte) || Self.beginsLiteral(byte)
   }
 
   private var isAtStartOfSecondLine: Bool { isAtLineStart && !spansLines }
@@ -39,17 +39,17 @@ struct JSONExtent {
 
   private var beginsLikeJSON: Bool {
     guard let first = beginning.first else { return true }
-    return Self.beginsValue(first) || Self.literals.contains { beginning.starts(with: $0) }
+    return Self.beginsNonLiteralToken(first) || Self.literals.contains { beginning.starts(with: $0) }
   }
 
   /// True for a bracket, and for the first byte of a string or a number.
-  private static func beginsValue(_ byte: UInt8) -> Bool { "\"{}[]-0123456789".utf8.contains(byte) }
+  private static func beginsNonLiteralToken(_ byte: UInt8) -> Bool { "\"{}[]-0123456789".utf8.contains(byte) }
   private static func beginsLiteral(_ byte: UInt8) -> Bool { "tfn".utf8.contains(byte) }
 
   private static func isBlank(_ byte: UInt8) -> Bool { " \t\r\n".utf8.contains(byte) }
 
   /// Reads the next byte, beginning with the first bracket. Returns true if it closes that bracket.
-  mutating func closes(with byte: UInt8) -> Bool {
+  mutating func consume(_ byte: UInt8) -> Bool {
     let isBlank = Self.isBlank(byte)
     if !literal.isEmpty, !hasCompleteLiteral {
       literal.append(byte)
@@ -70,16 +70,16 @@ struct JSONExtent {
   static func end(in bytes: [UInt8], from start: Int) -> Int? {
     guard let end = closing(in: bytes, from: start) else { return nil }
     let text = Array(bytes[start..<end])
-    guard isJSON(text) || Word.Template(json: text) != nil else { return nil }
+    guard resemblesJSON(text) || Word.Template(json: text) != nil else { return nil }
     return end
   }
 
   /// Returns the position after the bracket that closes the one at `start`.
   static func closing(in bytes: [UInt8], from start: Int) -> Int? {
     var extent = JSONExtent()
-    return bytes[start...].firstIndex { extent.closes(with: $0) }.map { $0 + 1 }
+    return bytes[start...].firstIndex { extent.consume($0) }.map { $0 + 1 }
   }
 
   /// True if the text looks like JSON. Minor syntax errors are tolerated, because the text is stored as typed.
-  static func isJSON(_ bytes: [UInt8]) -> Bool { JSONScanner.resemblesJSON(bytes[...]) }
+  static func resemblesJSON(_ bytes: [UInt8]) -> Bool { JSONScanner.resemblesJSON(bytes[...]) }
 }

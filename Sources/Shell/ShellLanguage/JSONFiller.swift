@@ -42,6 +42,6 @@ extension Word.Template {
     var word = Word(text)
     word.variableParts = [text.indices]
     guard word.isJSONWithVariables else { return nil }
-    self = JSONExtent.isJSON(text) ? .json : .jsonWithGaps
+    self = JSONExtent.resemblesJSON(text) ? .json : .jsonWithGaps
   }
 }

@@ -54,7 +54,7 @@ public enum Quoting {
     if String(validating: bytes, as: UTF8.self) != nil {
       let head = String(decoding: bytes.prefix(limit * 4), as: UTF8.self)  // A scalar takes up to four bytes.
       let start = String(String.UnicodeScalarView(head.unicodeScalars.prefix(limit)))
-      let isPrintableAsWhole = isPrintable(start)  // Unlike the test of each scalar, this allows joiners in emoji.
+      let isPrintableAsWhole = isPrintable(start)  // Testing whole characters keeps the joiners in emoji unescaped.
       for scalar in start.unicodeScalars {
         text += isPrintableAsWhole || scalar.isPrintable ? String(scalar) : escaped(String(scalar).utf8)
       }

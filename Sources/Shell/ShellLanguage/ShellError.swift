@@ -76,11 +76,11 @@ public struct ShellError: Error, Sendable, Equatable {
   }
 
   /// The same error with a new message, made from the old one.
-  public func rewording(_ words: (String) -> String) -> ShellError {
+  public func rewording(_ transform: (String) -> String) -> ShellError {
     var error = self
-    error.message = words(message)
-    error.plainMessage = plainMessage.map(words)
-    error.otherWordings = otherWordings.map(words)
+    error.message = transform(message)
+    error.plainMessage = plainMessage.map(transform)
+    error.otherWordings = otherWordings.map(transform)
     return error
   }
 

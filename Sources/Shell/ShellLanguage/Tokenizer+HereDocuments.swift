@@ -18,7 +18,7 @@ extension Tokenizer {
   }
 
   /// Ends the first open here-document with the line just read, or adds the line to it.
-  mutating func processHereDocumentLine(_ number: Int) {
+  mutating func processHereDocumentLine(_ lineNumber: Int) {
     var text = hereLine[...]
     hereLine = []
     let document = hereDocuments[0]
@@ -26,11 +26,11 @@ extension Tokenizer {
     let withoutReturn = text.last == UInt8(ascii: "\r") ? text.dropLast() : text
     if withoutReturn.elementsEqual(document.delimiter) {
       hereDocuments.removeFirst()
-      // The script was saved with Windows' line ends, which are not part of the value.
+      // Convert CRLF to LF if the delimiter line ends in CRLF, because the script was then saved on Windows.
       if withoutReturn.count < text.count { words[document.index].bytes.replace("\r\n".utf8, with: "\n".utf8) }
       if !words[document.index].bytes.contains(UInt8(ascii: "$")) { words[document.index].template = nil }
     } else {
-      if text.trimmed.elementsEqual(document.delimiter) { paddedDelimiterLine = number }  // For error messages.
+      if text.trimmed.elementsEqual(document.delimiter) { paddedDelimiterLine = lineNumber }  // For error messages.
       words[document.index].bytes += text
       words[document.index].bytes.append(UInt8(ascii: "\n"))
     }

@@ -1,6 +1,6 @@
 /// JSON that is typed without quotes.
 extension Tokenizer {
-  var isJSON: Bool { if case .json = mode { true } else { false } }
+  var isInJSON: Bool { if case .json = mode { true } else { false } }
 
   /// Accepts the buffered text as JSON. It becomes the current word, as if it had been quoted.
   mutating func takeJSON() {
@@ -9,7 +9,7 @@ extension Tokenizer {
     template = Word.Template(json: possibleJSON).map { ($0, possibleJSON.count) }
     verbatim = possibleJSON
     possibleJSON = []
-    bareCount = 0  // No unquoted bytes precede it.
+    countBeforeQuote = 0  // No unquoted bytes precede it.
     endQuote()
   }
 
@@ -47,11 +47,11 @@ extension Tokenizer {
     isRereading = true
     defer {
       isRereading = false
-      tailIsReread = false
+      tailBeganInReread = false
     }
     var position = 0
     return try text.withUnsafeBufferPointer { buffer throws(ShellError) in
-      // Also tokenize the text after the first statement. It is at most the start of a command, so it has no result.
+      // Feed the rest to the tokenizer too. Ignore the result, because the rest is too short to complete a statement.
       defer { while position < buffer.count { _ = try? next(buffer, &position) } }
       return try next(buffer, &position)
     }

@@ -2,7 +2,7 @@
 ///
 ///     typed              a'b c'd
 ///     current            ab cd
-///     bareCount          1           the bytes before the first quote; nil until there is a quote
+///     countBeforeQuote   1           the bytes before the first quote; nil until there is a quote
 ///     countAtQuoteEnd    4           the bytes up to the end of the last one
 extension Tokenizer {
   /// True if the byte never needs escaping. A backslash before it, as in `C:\temp`, was probably meant literally.
@@ -22,8 +22,8 @@ extension Tokenizer {
   var isInData: Bool {
     guard let first = current.first, let last = current.last else { return false }
     if current.starts(with: Array("<<".utf8)) { return false }  // A here-document, as in `<<'EOF'`.
-    let beginsBare = bareCount != 0
-    let endsBare = bareCount == nil || current.count > countAtQuoteEnd
+    let beginsBare = countBeforeQuote != 0
+    let endsBare = countBeforeQuote == nil || current.count > countAtQuoteEnd
     let beginsLikeData = JSONExtent.begins(with: first) || first == UInt8(ascii: "<")  // JSON or XML.
     let followsBracket = JSONExtent.begins(with: last)
     return (beginsBare && beginsLikeData) || (endsBare && followsBracket)
@@ -35,8 +35,8 @@ extension Tokenizer {
     default: break
     }
     endBareRange()
-    if bareCount == nil {
-      bareCount = current.count
+    if countBeforeQuote == nil {
+      countBeforeQuote = current.count
       verbatim = current
       if case .ansi = mode { verbatim.append(UInt8(ascii: "$")) }  // The `$` of `$'…'` is not in `current`.
     }
@@ -48,7 +48,7 @@ extension Tokenizer {
 
   /// Records the bytes since the last quote, in which wildcards and `@` keep their meaning.
   mutating func endBareRange() {
-    let start = bareCount == nil ? 0 : countAtQuoteEnd
+    let start = countBeforeQuote == nil ? 0 : countAtQuoteEnd
     if start < current.count { bareRanges.append(start..<current.count) }
     countAtQuoteEnd = current.count
   }

@@ -59,7 +59,7 @@ public struct Tokenizer {
   var wordStart = (line: 1, column: 1)
   var quoteStart = (line: 1, column: 1)
   /// The number of bytes in the current word before its first quote or escape; nil if it has none.
-  var bareCount: Int?
+  var countBeforeQuote: Int?
   /// The number of bytes in the current word when its last quote or escape ended.
   var countAtQuoteEnd = 0
   /// The parts of the current word that precede a quote or escape, and are outside any.
@@ -76,7 +76,7 @@ public struct Tokenizer {
   var template: (kind: Word.Template, count: Int)?
   private var tail: Statement.Tail?  // The part of the statement from its first pipe or redirection on.
   /// True if the tail begins in text that is being read a second time.
-  var tailIsReread = false
+  var tailBeganInReread = false
   /// The length of the tail's text at the end of the last word.
   private var tailCountAtWordEnd = 0
   /// True between a line that ends in an operator and the next word. In the tail's text, this gap becomes one space.
@@ -84,7 +84,7 @@ public struct Tokenizer {
   private var isAfterLineContinuation = false
   private var hasGluedComment = false
   /// True between a `#` after words and the next byte, which may come in a later piece of input.
-  private var isCommentNew = false
+  private var isAtCommentStart = false
   private var statementLine = 1
   private var size = 0  // Of the current statement, in bytes.
 
@@ -108,7 +108,7 @@ public struct Tokenizer {
   /// The most words in a statement. This bounds memory, since even a short word takes about 80 bytes.
   static let wordLimit = 500_000
   /// True after a statement whose end is unknown, such as one that was too long. The rest of the input may be its data.
-  public private(set) var isLost = false
+  public private(set) var hasFatalError = false
 
   /// - Parameter isTyped: true at a prompt, where the line after an open bracket always continues the value. In a
   ///   script, that line may be the next command.
@@ -169,24 +169,24 @@ public struct Tokenizer {
     if size > Self.statementLimit {
       let location = Word([], line: words.first?.line ?? line)
       abandon()
-      isLost = true
+      hasFatalError = true
       throw .badArguments("a statement cannot be longer than \(Self.statementLimit >> 20) MiB", at: location)
     }
 
     while position < input.count {
       let start = position
-      let isInPossibleJSON = isJSON
+      let isInPossibleJSON = isInJSON
       let isInTail = tail != nil && isReadingTailText
       defer {  // Keep the source text of whatever this iteration consumes.
-        if bareCount != nil, !isInPossibleJSON { verbatim += input[start..<position] }
+        if countBeforeQuote != nil, !isInPossibleJSON { verbatim += input[start..<position] }
         if isInTail, !isAfterTrailingOperator { tail?.text += input[start..<position] }
       }
       let byte = input[position]
       let column = position - lineStart + 1
       if byte == 0, !isHereDocument {
         position += 1
-        guard !isSkipping else { continue }
-        if isJSON {
+        guard !isDiscardingInput else { continue }
+        if isInJSON {
           countLines(of: possibleJSON)
           lineStart = position - 1 - consumedOfLine
         }
@@ -210,7 +210,7 @@ public struct Tokenizer {
           mode = .carriageReturn(inWord: false)
         case UInt8(ascii: "#"):
           position += 1
-          isCommentNew = !words.isEmpty
+          isAtCommentStart = !words.isEmpty
           mode = .comment
         case _ where spacedSystemLineIndex != nil && continuesSpacedSystemLine(with: byte):
           // Turn the last two words, such as `!` and `echo`, back into the start of a system line.
@@ -226,7 +226,7 @@ public struct Tokenizer {
         default:
           if words.isEmpty { statementLine = line }
           wordStart = (line, column)
-          bareCount = nil
+          countBeforeQuote = nil
           isAfterTrailingOperator = false
           let mayBeJSON = JSONExtent.begins(with: byte) && !isRereading
           mode = mayBeJSON ? .json(JSONExtent(endsWithLine: tail != nil)) : .bare
@@ -235,12 +235,12 @@ public struct Tokenizer {
       case .json(var extent):
         var isClosed = false
         while position < input.count, !isClosed, extent.continues(with: input[position]) {
-          isClosed = extent.closes(with: input[position])
+          isClosed = extent.consume(input[position])
           position += 1
         }
         possibleJSON += input[start..<position]
         let isEnded = isClosed || (position < input.count && input[position] != 0)  // NUL is rejected above.
-        if isClosed, JSONExtent.isJSON(possibleJSON) || Word.Template(json: possibleJSON) != nil {
+        if isClosed, JSONExtent.resemblesJSON(possibleJSON) || Word.Template(json: possibleJSON) != nil {
           takeJSON()
           lineStart = position - consumedOfLine
         } else if isEnded, extent.spansLines || (isTyped && possibleJSON.contains(UInt8(ascii: "\n"))) {
@@ -284,7 +284,7 @@ public struct Tokenizer {
         if byte == UInt8(ascii: "\n") {
           startLine(position, &lineStart)
           // A backslash at the end of a line joins it with the next. Alone between spaces it isn't a word.
-          if current.isEmpty, bareCount == 0, quoteStart == wordStart {
+          if current.isEmpty, countBeforeQuote == 0, quoteStart == wordStart {
             mode = .gap
             isAfterLineContinuation = true
           } else {
@@ -337,7 +337,7 @@ public struct Tokenizer {
           if !inWord {
             if words.isEmpty { statementLine = line }
             wordStart = (line, column - 1)
-            bareCount = nil
+            countBeforeQuote = nil
           }
           current.append(UInt8(ascii: "\r"))
           mode = .bare
@@ -346,9 +346,9 @@ public struct Tokenizer {
           mode = .gap
         }
       case .comment, .skip:
-        if isCommentNew {
+        if isAtCommentStart {
           hasGluedComment = !RequestLine.isBlank(byte)
-          isCommentNew = false
+          isAtCommentStart = false
         }
         let end = Self.endOfLine(input, position)
         position = end
@@ -358,7 +358,7 @@ public struct Tokenizer {
       case .systemLine(mustBeAttached: true) where current.isEmpty && RequestLine.isBlank(byte):
         spacedSystemLineIndex = words.count
         current = [UInt8(ascii: "!")]
-        bareCount = nil
+        countBeforeQuote = nil
         mode = .bare
       case .systemLine:
         let end = Self.endOfLine(input, position)
@@ -374,7 +374,7 @@ public struct Tokenizer {
   }
 
   /// Counts a line that a command has read itself.
-  public mutating func passLine() {
+  public mutating func countRawLine() {
     line += 1
     consumedOfLine = 0
   }
@@ -429,7 +429,7 @@ public struct Tokenizer {
   /// The finished words of the statement at the end of the input, and the word that is still being typed, which is
   /// empty after a space. Nil in a comment or a here-document, where there is nothing to complete.
   public var unfinished: (words: [Word], typed: Word, quote: Character?)? {
-    if isJSON {
+    if isInJSON {
       if possibleJSON.contains(UInt8(ascii: "\n")) {
         return (words, Word(possibleJSON, line: wordStart.line, column: wordStart.column, origin: .quoted), nil)
       }
@@ -448,7 +448,7 @@ public struct Tokenizer {
         variables.recordDollar()
       }
       variables.end(at: bytes.count)
-      let origin: Word.Origin = bareCount == nil ? .bare : .quoted
+      let origin: Word.Origin = countBeforeQuote == nil ? .bare : .quoted
       var word = Word(bytes, line: wordStart.line, column: wordStart.column, origin: origin)
       word.variableParts = variables.found
       if case .quote(let quote)? = opening { return (words, word, quote) }
@@ -462,7 +462,7 @@ public struct Tokenizer {
 
   private var isReadingTailText: Bool {
     // Text that is tokenized twice must be added to the tail only once.
-    guard let tailIndex = tail?.index, tailIsReread == isRereading else { return false }
+    guard let tailIndex = tail?.index, tailBeganInReread == isRereading else { return false }
     // A here-document before the operator is the command's value, not a part of the other program's line.
     return !(isHereDocument && hereDocuments[0].index < tailIndex)
   }
@@ -485,7 +485,7 @@ public struct Tokenizer {
       && !"|<>&\\".utf8.contains(byte)
   }
 
-  private var isSkipping: Bool {
+  private var isDiscardingInput: Bool {
     switch mode {
     case .skip, .comment: true
     default: false
@@ -499,10 +499,10 @@ public struct Tokenizer {
 
   private mutating func endWord() throws(ShellError) {
     var word = Word(
-      current, line: wordStart.line, column: wordStart.column, origin: bareCount == nil ? .bare : .quoted,
-      endsBare: bareCount == nil || current.count > countAtQuoteEnd)
+      current, line: wordStart.line, column: wordStart.column, origin: countBeforeQuote == nil ? .bare : .quoted,
+      endsBare: countBeforeQuote == nil || current.count > countAtQuoteEnd)
     variables.end(at: current.count)
-    if bareCount != nil {
+    if countBeforeQuote != nil {
       // The carriage return of a Windows line end has already been read.
       if case .carriageReturn = mode, verbatim.last == UInt8(ascii: "\r") { verbatim.removeLast() }
       word.quotedSource = verbatim
@@ -516,16 +516,16 @@ public struct Tokenizer {
     current = []
     if losesCharacters { word.markLostCharacters() }
     losesCharacters = false
-    defer { bareCount = nil }
+    defer { countBeforeQuote = nil }
     let less = UInt8(ascii: "<")
-    let unquotedCount = bareCount ?? Int.max
+    let unquotedCount = countBeforeQuote ?? Int.max
     if word.bytes.count >= 2, word.bytes[0] == less, word.bytes[1] == less, unquotedCount >= 2 {
       let stripsTabs = word.bytes.count > 2 && word.bytes[2] == UInt8(ascii: "-") && unquotedCount >= 3
       let delimiter = Array(word.bytes.dropFirst(stripsTabs ? 3 : 2))
       if delimiter.isEmpty || delimiter[0] == less || delimiter.contains(UInt8(ascii: "\n")) {
         abandon()
         // The value after `<< EOF` must not run as commands.
-        if delimiter.isEmpty, !isTyped { isLost = true }
+        if delimiter.isEmpty, !isTyped { hasFatalError = true }
         throw .badArguments(
           "\(word.shown) is not a valid start of a here-document",
           remedy: "write <<EOF, put the value on the following lines, and end with a line that contains only EOF",
@@ -542,13 +542,13 @@ public struct Tokenizer {
       "|<>".utf8.contains(first), let kind = Statement.Tail.Operator(rawValue: word.text)
     {
       tail = Statement.Tail(kind: kind, index: words.count)
-      tailIsReread = isRereading
+      tailBeganInReread = isRereading
     }
     tailCountAtWordEnd = tail?.text.count ?? 0
     if words.isEmpty { words.reserveCapacity(4) }
     if words.count == Self.wordLimit {
       abandon()
-      isLost = true
+      hasFatalError = true
       throw .badArguments(
         "a statement cannot have more than \(Self.wordLimit) arguments",
         remedy: "quote any argument that contains spaces",
@@ -601,7 +601,7 @@ public struct Tokenizer {
 
   private mutating func takeSystemLine() -> Statement {
     if current.last == UInt8(ascii: "\r") { current.removeLast() }
-    if !words.isEmpty, let line = Self.quotedLine(current) { current = line }
+    if !words.isEmpty, let line = Self.unquotedCommand(current) { current = line }
     words.append(Word("!", line: wordStart.line, column: wordStart.column))
     if current.contains(where: { $0 != UInt8(ascii: " ") && $0 != UInt8(ascii: "\t") }) {
       words.append(Word(current, line: wordStart.line, column: wordStart.column + 1, origin: .quoted))
@@ -610,7 +610,7 @@ public struct Tokenizer {
   }
 
   /// Unquotes the command in `let d = ! 'date +%F'`. Returns nil unless `text` is a space and one quoted word.
-  private static func quotedLine(_ text: [UInt8]) -> [UInt8]? {
+  private static func unquotedCommand(_ text: [UInt8]) -> [UInt8]? {
     guard text.first == UInt8(ascii: " "), let text = String(validating: text, as: UTF8.self),
       let words = try? firstStatement(in: text)?.words, words.count == 1, words[0].origin == .quoted
     else { return nil }
@@ -636,11 +636,11 @@ public struct Tokenizer {
     isAfterLineContinuation = false
     isAfterTrailingOperator = false
     hasGluedComment = false
-    isCommentNew = false
-    bareCount = nil
+    isAtCommentStart = false
+    countBeforeQuote = nil
     bareRanges.removeAll(keepingCapacity: true)
     tail = nil
-    tailIsReread = false
+    tailBeganInReread = false
     size = 0
   }
 

@@ -91,7 +91,7 @@ extension Word {
     guard JSONExtent.begins(with: bytes.trimmed.first), bytes.contains(UInt8(ascii: "\"")) else { return false }
     var sample = bytes  // Try 0 for each variable, because it is valid both as a JSON value and inside a string.
     for (_, place) in references.reversed() { sample.replaceSubrange(place, with: [UInt8(ascii: "0")]) }
-    return JSONExtent.isJSON(sample)
+    return JSONExtent.resemblesJSON(sample)
   }
 
   /// The start of a variable's name at the end of the word, after its `$` or `${`. Nil if there is none.

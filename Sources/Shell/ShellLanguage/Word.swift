@@ -25,7 +25,7 @@ public struct Word: Sendable, Equatable {
     var bareSymbols: [Bool]?
   }
 
-  private var allMarks: Marks {
+  private var unboxedMarks: Marks {
     get { if case .of(let marks)? = marks { marks } else { Marks() } }
     set { marks = newValue == Marks() ? nil : .of(newValue) }
   }
@@ -33,7 +33,7 @@ public struct Word: Sendable, Equatable {
   /// The word as typed, if it has quotes or backslashes, or begins with JSON.
   public var quotedSource: [UInt8]? {
     get { if case .of(let marks)? = marks { marks.quotedSource } else { nil } }
-    set { allMarks.quotedSource = newValue }
+    set { unboxedMarks.quotedSource = newValue }
   }
 
   /// The word as typed, if reading it dropped quotes or backslashes that were probably meant to stay: `C:\temp`.
@@ -41,35 +41,35 @@ public struct Word: Sendable, Equatable {
     if case .of(let marks)? = marks, marks.losesCharacters { marks.quotedSource } else { nil }
   }
 
-  mutating func markLostCharacters() { allMarks.losesCharacters = true }
+  mutating func markLostCharacters() { unboxedMarks.losesCharacters = true }
 
   /// The parts in which `$NAME` can stand for a variable.
   public var variableParts: [Range<Int>] {
-    get { allMarks.variableParts }
-    set { allMarks.variableParts = newValue }
+    get { unboxedMarks.variableParts }
+    set { unboxedMarks.variableParts = newValue }
   }
 
   /// The parts that variables have filled. They are data, whatever characters they contain.
   public var valueParts: [Range<Int>] {
-    get { allMarks.valueParts }
-    set { allMarks.valueParts = newValue }
+    get { unboxedMarks.valueParts }
+    set { unboxedMarks.valueParts = newValue }
   }
 
   /// The values that were inserted from variables and are secret or were read from keys, once for each use.
   package var tracedValues: [TracedValue] {
     get { if case .of(let marks)? = marks { marks.tracedValues } else { [] } }
-    set { allMarks.tracedValues = newValue }
+    set { unboxedMarks.tracedValues = newValue }
   }
 
   public var hasSecretVariable: Bool { tracedValues.contains(where: \.isSecret) }
 
   /// For each typed wildcard or `@`, whether it was outside quotes. If nil, ``isBare`` applies to all of them.
   var bareSymbols: [Bool]? {
-    get { allMarks.bareSymbols }
-    set { allMarks.bareSymbols = newValue }
+    get { unboxedMarks.bareSymbols }
+    set { unboxedMarks.bareSymbols = newValue }
   }
 
-  /// Set if the word has a `$` that only strict mode takes for a variable.
+  /// The kind of text, if the word has a `$` that is expanded only in strict mode.
   public var template: Template?
 
   /// False if no `$` in the word can stand for a variable.

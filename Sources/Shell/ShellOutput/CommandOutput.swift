@@ -111,7 +111,7 @@ public struct EndpointStatus: Sendable {
   }
 
   /// True if the member reports what etcd 3.6 added: the quota, the storage version and a downgrade.
-  var isDetailed: Bool { MinorVersion(status.version).map { $0 >= .etcd36 } ?? false }
+  var hasEtcd36Fields: Bool { MinorVersion(status.version).map { $0 >= .etcd36 } ?? false }
 }
 
 public struct EndpointHashKV: Sendable {

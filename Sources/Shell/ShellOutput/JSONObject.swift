@@ -10,7 +10,7 @@ struct JSONObject: ~Copyable {
 
   fileprivate consuming func close() -> ByteWriter { out }
 
-  private mutating func name(_ name: String) {
+  private mutating func writeName(_ name: String) {
     out.byte(UInt8(ascii: isOpen ? "," : "{"))
     isOpen = true
     out.byte(UInt8(ascii: "\""))
@@ -28,7 +28,7 @@ struct JSONObject: ~Copyable {
   }
 
   mutating func number(_ name: String, _ value: Int64) {
-    self.name(name)
+    writeName(name)
     out.number(value)
   }
 
@@ -47,7 +47,7 @@ struct JSONObject: ~Copyable {
 
   /// Writes a value that is already JSON.
   mutating func literal(_ name: String, _ value: String) {
-    self.name(name)
+    writeName(name)
     out.text(value)
   }
 
@@ -57,7 +57,7 @@ struct JSONObject: ~Copyable {
   mutating func text(_ name: String, _ data: Data) {
     let count = out.bytes.count
     let wasOpen = isOpen
-    self.name(name)
+    writeName(name)
     if out.text(data, in: .goJSON) { return }
     out.truncate(to: count)
     isOpen = wasOpen
@@ -65,17 +65,17 @@ struct JSONObject: ~Copyable {
   }
 
   mutating func strings(_ name: String, _ values: [String]) {
-    self.name(name)
+    writeName(name)
     list(values) { value, out in out.text(GoValue.json(value)) }
   }
 
   mutating func bytes(_ name: String, _ value: Data) {
-    self.name(name)
+    writeName(name)
     out.jsonBytes(value)
   }
 
   mutating func bytes(_ name: String, _ values: [Data]) {
-    self.name(name)
+    writeName(name)
     list(values) { value, out in out.jsonBytes(value) }
   }
 
@@ -89,12 +89,12 @@ struct JSONObject: ~Copyable {
   }
 
   mutating func object(_ name: String, _ body: (inout JSONObject) -> Void) {
-    self.name(name)
+    writeName(name)
     writeObject(body)
   }
 
   mutating func array<Value>(_ name: String, _ values: [Value], _ body: (Value, inout JSONObject) -> Void) {
-    self.name(name)
+    writeName(name)
     writeObjects(values, body)
   }
 

@@ -89,7 +89,7 @@ extension JSONObject {
 
   mutating func fields(_ fields: some Sequence<(String, Records.Field)>) {
     for (name, field) in fields {
-      // Spaces and capitals sort before "a", so this skips the conversion to snake case for most names.
+      // Convert the name to snake case, unless it has no byte below "a", and thus no space or capital.
       let isJSONName = name.utf8.allSatisfy { $0 >= UInt8(ascii: "a") }
       let name = isJSONName ? name : name.lowercased().split(separator: " ").joined(separator: "_")
       switch field {

@@ -37,27 +37,27 @@ struct RolePage {
     let end = permission.rangeEnd
     out.text("\t")
     if end.isEmpty {
-      bytes(key, to: &out)
+      writeKey(key, to: &out)
       return out.newline()
     }
     out.text("[")
-    bytes(key, to: &out)
+    writeKey(key, to: &out)
     out.text(", ")
     if end == Self.openEnd {
       out.text("<open ended>")
     } else {
-      bytes(end, to: &out)
+      writeKey(end, to: &out)
       out.text(")")
     }
     if !key.isEmpty, KeyRange.end(ofPrefix: key) == end {
       out.text(" (prefix ")
-      bytes(key, to: &out)
+      writeKey(key, to: &out)
       out.text(")")
     }
     out.newline()
   }
 
-  private func bytes(_ bytes: Data, to out: inout ByteWriter) {
+  private func writeKey(_ bytes: Data, to out: inout ByteWriter) {
     if terminal != nil { out.text(Quoting.name(bytes)) } else { out.raw(bytes) }
   }
 }

@@ -62,7 +62,7 @@ package struct CommandSpelling: Sendable {
   /// The etch command with placeholders, such as `get KEY | head`; nil if there is none.
   package var usage: String? {
     guard case .command(let template, let pipe) = meaning else { return nil }
-    return Self.withPlaceholders(template + (pipe.map { " | \($0)" } ?? ""))
+    return Self.uppercasingPlaceholders(template + (pipe.map { " | \($0)" } ?? ""))
   }
 
   /// Finds the spelling for a command that etch has rejected, so that the error can suggest the etch equivalent.
@@ -77,7 +77,7 @@ package struct CommandSpelling: Sendable {
     return usage.map { $0.contains(" ") ? "did you mean `\($0)`?" : "did you mean \($0)?" }
   }
 
-  private static func withPlaceholders(_ text: String) -> String {
+  private static func uppercasingPlaceholders(_ text: String) -> String {
     text.split(separator: " ").map { $0.hasPrefix("<") ? $0.dropFirst().dropLast().uppercased() : String($0) }
       .joined(separator: " ")
   }
@@ -100,7 +100,7 @@ package struct CommandSpelling: Sendable {
     if !acceptsMoreArguments, let next = remainder.first, !next.looksLikeFlag { return nil }
     let form = zip(pattern, words).map { names, word in names[0].hasPrefix("<") ? String(names[0]) : word.shown }
       .joined(separator: " ")
-    return Match(arguments: arguments, remainder: remainder, form: Self.withPlaceholders(form))
+    return Match(arguments: arguments, remainder: remainder, form: Self.uppercasingPlaceholders(form))
   }
 
   /// git's `HEAD~2` is the revision -2.

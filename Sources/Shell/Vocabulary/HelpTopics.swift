@@ -2,7 +2,7 @@
 package enum HelpTopics {
   package typealias Topic = (words: String, names: [String])
 
-  /// The commands for a word from the table.
+  /// The commands of the first topic in ``all`` that lists the word.
   package static func commands(for word: String) -> [String] {
     // Limit the length, because running a file that is not a script can produce a word of megabytes.
     let letters = word.prefix(100).lowercased().filter(\.isLetter)

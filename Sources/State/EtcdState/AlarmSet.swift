@@ -18,7 +18,7 @@ public struct AlarmSet: Sendable, Equatable {
     alarms.sort { ($0.alarm.rawValue, $0.memberID) < ($1.alarm.rawValue, $1.memberID) }
   }
 
-  /// - Returns: whether the alarm was raised.
+  /// - Returns: false if the alarm was not active.
   mutating func clear(_ alarm: AlarmMember) -> Bool {
     guard let index = alarms.firstIndex(of: alarm) else { return false }
     alarms.remove(at: index)

@@ -9,7 +9,7 @@ extension ClusterState {
     case .authEnable: try access.enable()
     case .authDisable: access.disable()
     case .userAdd(let request):
-      // Like etcd, store default options if the request has none.
+      // If the request has no options, this stores the default ones, as etcd does.
       try access.addUser(
         request.name, passwordHash: try passwordHash(request.hashedPassword), options: request.options)
     case .userDelete(let request): try access.deleteUser(request.name)

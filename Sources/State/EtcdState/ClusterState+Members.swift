@@ -86,7 +86,6 @@ extension RaftConfChange {
     context = StoredMember.promotion(of: id)
   }
 
-  /// Creates the change that removes a member.
   public init(removing id: UInt64) {
     self.init()
     type = .confChangeRemoveNode

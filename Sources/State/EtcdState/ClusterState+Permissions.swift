@@ -53,14 +53,14 @@ extension ClusterState {
   /// Performs a range read if the caller may read the range.
   public func find(_ request: RangeRequest, by caller: Caller, countsRest: Bool = true) throws(EtcdError) -> FoundKeys {
     try check(.read, request.key, request.rangeEnd, of: caller)
-    try checkRevision(of: caller)
+    try checkAuthRevision(of: caller)
     return try find(request, countsRest: countsRest)
   }
 
   /// Performs a read-only transaction without changing the state.
   public func readOnlyTxn(_ request: TxnRequest, by caller: Caller) throws(EtcdError) -> TxnResponse {
     try check(request, of: caller)
-    try checkRevision(of: caller)
+    try checkAuthRevision(of: caller)
     return try readOnlyTxn(request)
   }
 
@@ -154,7 +154,7 @@ extension ClusterState {
   }
 
   /// Requires the token's auth revision to equal the current one. A newer token means that this member is behind.
-  private func checkRevision(of caller: Caller) throws(EtcdError) {
+  private func checkAuthRevision(of caller: Caller) throws(EtcdError) {
     if case .user(_, let revision) = caller, access.isEnabled, revision != access.revision { throw .authOldRevision }
   }
 }

@@ -11,7 +11,7 @@ extension ClusterState {
     var branches: [Bool] = []
     chooseBranches(request, into: &branches)
     var remainingBranches = branches[...]
-    let hasPutThatKeepsOldData = try check(request, branches: &remainingBranches)
+    let hasPutThatKeepsOldData = try checkOperations(request, branches: &remainingBranches)
 
     // Prepare a rollback for the only late failure: a nested txn deletes a key whose value or lease a put keeps.
     let rollbackStore = hasPutThatKeepsOldData ? store : nil
@@ -55,7 +55,7 @@ extension ClusterState {
 
   /// Checks the operations of the branches to take: puts first, then ranges.
   /// - Returns: whether one of them is a put that keeps the old value or lease.
-  private func check(_ request: TxnRequest, branches: inout ArraySlice<Bool>) throws(EtcdError) -> Bool {
+  private func checkOperations(_ request: TxnRequest, branches: inout ArraySlice<Bool>) throws(EtcdError) -> Bool {
     var puts: [PutRequest] = []
     var ranges: [RangeRequest] = []
     Self.collect(request, branches: &branches, puts: &puts, ranges: &ranges)

@@ -67,7 +67,7 @@ private struct Writes {
   var deletes = KeyIntervals()
 
   static func check(_ operations: [RequestOp]) throws(EtcdError) {
-    // Most branches have a single operation, which conflicts with nothing.
+    // Skip the common case of a single operation, which cannot conflict unless it is a nested transaction.
     let isNested = if case .requestTxn = operations.first?.request { true } else { false }
     if operations.count > 1 || isNested { _ = try Writes(of: operations) }  // Throws on a conflict.
   }

@@ -10,7 +10,7 @@ public struct WatchEvent: Sendable {
 extension WatchEvent {
   init(_ change: Change, at revision: Int64, withPrevious: Bool) {
     record = change.record
-    // A key may be written twice in one revision. The previous value is the one before the revision.
+    // Ignore a record from the same revision, because `previous` must be the value from before the revision.
     if withPrevious, let replaced = change.previous, replaced.modRevision < revision {
       previous = replaced
     } else {

@@ -43,7 +43,7 @@ extension Store {
     if revision == self.revision { return keyCount > 0 }
     let everything = KeyRange(start: [], end: .unbounded)
     var found = false
-    visit(everything, onlyLive: false) { head in
+    visitHeads(in: everything, onlyLive: false) { head in
       found = head.withKey { record(of: $0, atResolved: revision) } != nil
       return !found
     }

@@ -99,13 +99,13 @@ extension Store {
   /// there are later revisions, because scanning those revisions is then cheaper.
   private func mayHaveChanged(_ range: KeyRange, since revision: Int64) -> Bool {
     var keyBudget = readRevision - revision
-    var hasChanged = false
-    visit(range, onlyLive: false) { head in
+    var needsScan = false
+    visitHeads(in: range, onlyLive: false) { head in
       keyBudget -= 1
-      hasChanged = head.modRevision >= revision || keyBudget < 0
-      return !hasChanged
+      needsScan = head.modRevision >= revision || keyBudget < 0
+      return !needsScan
     }
-    return hasChanged
+    return needsScan
   }
 
   // MARK: Helpers
@@ -173,8 +173,8 @@ extension Store {
 
   /// Visits the keys that existed at a revision, in a range of more than one key.
   private func visit(_ range: KeyRange, at revision: Int64, _ body: (Record) -> Bool) {
-    if revision == readRevision { return visit(range, onlyLive: true, body) }
-    visit(range, onlyLive: false) { head in
+    if revision == readRevision { return visitHeads(in: range, onlyLive: true, body) }
+    visitHeads(in: range, onlyLive: false) { head in
       let record: Record? =
         head.modRevision <= revision ? head : head.withKey { historicalRecord(of: $0, at: revision) }
       guard let record, !record.isTombstone else { return true }
@@ -183,7 +183,7 @@ extension Store {
   }
 
   /// Visits the newest record of each key in a range of more than one key.
-  func visit(_ range: KeyRange, onlyLive: Bool, _ body: (Record) -> Bool) {
+  func visitHeads(in range: KeyRange, onlyLive: Bool, _ body: (Record) -> Bool) {
     range.start.withUnsafeBytes { start in
       guard case .below(let end) = range.end else { return heads.forEach(from: start, onlyLive: onlyLive, body) }
       end.withUnsafeBytes { end in

@@ -27,13 +27,13 @@ extension Store {
         store.withLock { ($0.log, $0.byteCount) = (log, byteCount) }
       },
       {
-        let (newest, older) = Self.sortByKey(records)
+        let (newest, history) = Self.sortByKey(records)
         store.withLock { store in
           for record in newest where record.lease != 0 {
             record.withKey { key in _ = store.leased.update((record.lease, key)) { _ in record } }
           }
           store.heads = RecordTree(sorted: newest)
-          store.history = RecordTree(sorted: older)
+          store.history = RecordTree(sorted: history)
         }
       },
     ]
@@ -45,18 +45,18 @@ extension Store {
     self = store.withLock { $0 }
   }
 
-  /// - Returns: the newest record of each key, and the older ones with all tombstones.
+  /// - Returns: the newest record of each key, and the history: all older records and every tombstone.
   private static func sortByKey(
     _ records: ContiguousArray<Record>
-  ) -> (newest: ContiguousArray<Record>, older: ContiguousArray<Record>) {
-    var (newest, older) = (ContiguousArray<Record>(), ContiguousArray<Record>())
+  ) -> (newest: ContiguousArray<Record>, history: ContiguousArray<Record>) {
+    var (newest, history) = (ContiguousArray<Record>(), ContiguousArray<Record>())
     let order = records.indicesByKey()
     for position in order.indices {
       let record = records[order[position]]
       let isNewest = position + 1 == order.count || !record.hasSameKey(as: records[order[position + 1]])
       if isNewest { newest.append(record) }
-      if !isNewest || record.isTombstone { older.append(record) }
+      if !isNewest || record.isTombstone { history.append(record) }
     }
-    return (newest, older)
+    return (newest, history)
   }
 }

@@ -22,7 +22,7 @@ extension Store {
     if range.end == .single {
       if let record = range.start.withUnsafeBytes({ record(of: $0, atResolved: readRevision) }) { existing = [record] }
     } else {
-      visit(range, onlyLive: true) { record in
+      visitHeads(in: range, onlyLive: true) { record in
         existing.append(record)
         return true
       }

@@ -60,8 +60,8 @@ public struct WatchTable: Sendable {
     /// The first revision not yet delivered.
     var nextRevision: Int64
     var isSynced: Bool
-    /// The table's `syncCount` when the watcher last became synced.
-    var syncNumber = 0
+    /// The table's `syncGeneration` when the watcher last became synced.
+    var syncedAtGeneration = 0
     /// Undelivered batches of a synced watcher, oldest first.
     private(set) var queue: [(batch: EventBatch, revision: Int64)] = []
     private var queuedBytes = 0
@@ -80,7 +80,7 @@ public struct WatchTable: Sendable {
 
     /// Queues a revision's events. If the queue is full, returns false, and the events are to be read from the store.
     mutating func enqueue(_ batch: EventBatch, at revision: Int64) -> Bool {
-      // The oldest batch is exempt from the byte limit. Otherwise any write after a large one would make every watch
+      // Exempt the oldest batch from the byte limit. Otherwise any write after a large one would make every watch
       // unsynced, and each would read its own copy of the large batch.
       let waitingBytes = queuedBytes - (queue.first?.batch.byteCount ?? 0)
       let isWithinLimits = queue.count < WatchTable.queueLimit && waitingBytes < WatchTable.queueByteLimit
@@ -103,7 +103,7 @@ public struct WatchTable: Sendable {
     mutating func takeBatch() -> (batch: EventBatch, revision: Int64)? {
       guard var taken = queue.first else { return nil }
       var count = 1
-      if interest.batchesRevisions, queue.count >= WatchTable.joinedCountMin {
+      if interest.batchesRevisions, queue.count >= WatchTable.joinThreshold {
         var size = taken.batch.byteCount
         while count < queue.count, size + queue[count].batch.byteCount <= WatchTable.joinedByteLimit {
           size += queue[count].batch.byteCount
@@ -132,7 +132,7 @@ public struct WatchTable: Sendable {
   /// read would otherwise fill the memory with copies.
   static let queueByteLimit = 4 << 20
   /// The queue length at which batches are joined. Below it, a watch gets one message per revision, as in etcd.
-  static let joinedCountMin = 4
+  static let joinThreshold = 4
   /// The maximum size of a joined batch, far below any client's message size limit.
   static let joinedByteLimit = 32 << 10
   /// The maximum number of revisions in a replayed batch, as in etcd.
@@ -148,7 +148,7 @@ public struct WatchTable: Sendable {
   /// The synced watchers.
   private var synced = WatchIndex()
   /// Incremented whenever a watcher becomes synced, to detect the watchers that a prepared ``Matches`` lacks.
-  private var syncCount = 0
+  private var syncGeneration = 0
 
   public init() {}
 
@@ -202,10 +202,10 @@ public struct WatchTable: Sendable {
       if !isQueued { markUnsynced(id) }
     }
     var ready = Array(batches.keys)
-    if matches.syncCount != syncCount {
+    if matches.syncGeneration != syncGeneration {
       // Some watches became synced after `matches` was computed. They read this revision from the store, because
       // matching a large write again would block other requests.
-      for (id, watcher) in watchers.all where watcher.isSynced && watcher.syncNumber > matches.syncCount {
+      for (id, watcher) in watchers.all where watcher.isSynced && watcher.syncedAtGeneration > matches.syncGeneration {
         watchers[id]!.nextRevision = max(watcher.nextRevision, revision)
         markUnsynced(id)
         ready.append(id)
@@ -214,10 +214,10 @@ public struct WatchTable: Sendable {
     return ready.sorted()
   }
 
-  /// The events of a revision for each synced watch. They are complete until another watch becomes synced.
+  /// The events of a revision for each synced watch. Watches that become synced later are not included.
   public struct Matches: Sendable {
     fileprivate let batches: [ID: EventBatch]
-    fileprivate let syncCount: Int
+    fileprivate let syncGeneration: Int
   }
 
   /// Builds a revision's events for each synced watch. Watches with the same range and options share a batch.
@@ -239,7 +239,7 @@ public struct WatchTable: Sendable {
         if !batch.events.isEmpty { batches[id] = batch }
       }
     }
-    return Matches(batches: batches, syncCount: syncCount)
+    return Matches(batches: batches, syncGeneration: syncGeneration)
   }
 
   /// Queues the only write of a revision.
@@ -315,8 +315,8 @@ public struct WatchTable: Sendable {
     return (watcher.interest, watcher.nextRevision)
   }
 
-  /// Reads a batch of a watch's events from history: complete revisions, at most ``replayLimit`` of them, and none once
-  /// the batch exceeds ``replayByteLimit``.
+  /// Reads a batch of a watch's events from history: only complete revisions, stopping after ``replayLimit`` of them or
+  /// once the batch exceeds ``replayByteLimit``.
   public static func replay(_ interest: Interest, from start: Int64, in store: Store) -> Replay {
     if start < store.compactedRevision {
       return Replay(
@@ -366,8 +366,8 @@ public struct WatchTable: Sendable {
 
   private mutating func markSynced(_ id: ID) {
     watchers[id]!.isSynced = true
-    syncCount += 1
-    watchers[id]!.syncNumber = syncCount
+    syncGeneration += 1
+    watchers[id]!.syncedAtGeneration = syncGeneration
     synced.insert(id, watchers[id]!.interest.range)
   }
 

@@ -31,6 +31,6 @@ extension BoltError: CustomStringConvertible {
 }
 
 /// Runs disk calls and wraps their errors.
-func boltErrors<Result>(_ body: () throws(DiskError) -> Result) throws(BoltError) -> Result {
+func withBoltError<Result>(_ body: () throws(DiskError) -> Result) throws(BoltError) -> Result {
   do throws(DiskError) { return try body() } catch { throw .disk(error) }
 }

@@ -27,7 +27,7 @@ public struct BoltReader: Sendable {
 
   public init(_ file: any DiskFile) throws(BoltError) {
     self.file = file
-    let size = try boltErrors { () throws(DiskError) in try file.size() }
+    let size = try withBoltError { () throws(DiskError) in try file.size() }
     guard let meta = try Self.metas(file).first else { throw .notBackendFile(path: file.path) }
     self.meta = meta
     guard Int(clamping: meta.pageCount) <= size / Int(meta.pageSize) else {
@@ -36,10 +36,10 @@ public struct BoltReader: Sendable {
         what: "the file ends before its \(meta.pageCount) pages")
     }
     checksums = try Self.checksums(file, meta)
-    // BoltWriter uses only transactions 0 and 1. So does a new file from etcd, but that has only four pages.
+    // Recognize BoltWriter by its transaction IDs, 0 and 1. The page count rules out a new, four-page file from etcd.
     let isFromBoltWriter = meta.transaction <= 1 && meta.pageCount > 4
     // A file from BoltWriter must have checksums, unless etcd has since reused their page.
-    if checksums == nil, isFromBoltWriter, try !Self.hasReusedChecksums(file, meta) {
+    if checksums == nil, isFromBoltWriter, try !Self.isChecksumPageReused(file, meta) {
       throw .damaged(path: file.path, page: meta.freelist, what: "the checksums of the other pages are damaged")
     }
     try readBuckets()
@@ -143,7 +143,7 @@ public struct BoltReader: Sendable {
 
   private func walk(_ roots: ArraySlice<Root>, _ visit: Visit) throws(BoltError) {
     var lastKey: [UInt8] = []
-    // A damaged file may have cycles. A valid tree visits each page at most once.
+    // Limit the visits to the number of pages, because a damaged file may have cycles.
     var pagesLeft = meta.pageCount
     for root in roots {
       switch root {
@@ -225,7 +225,7 @@ public struct BoltReader: Sendable {
   }
 
   private func read(_ id: UInt64, count: Int) throws(BoltError) -> [UInt8] {
-    let bytes = try boltErrors { () throws(DiskError) in try file.read(count * pageSize, at: Int(id) * pageSize) }
+    let bytes = try withBoltError { () throws(DiskError) in try file.read(count * pageSize, at: Int(id) * pageSize) }
     guard bytes.count == count * pageSize else { throw damaged(id, "the file ends within it") }
     if let checksums {
       var computed = PageChecksums()
@@ -255,7 +255,7 @@ public struct BoltReader: Sendable {
   /// The valid meta pages, newest first.
   static func metas(_ file: any DiskFile) throws(BoltError) -> [Meta] {
     func meta(at offset: Int) throws(BoltError) -> Meta? {
-      let bytes = try boltErrors { () throws(DiskError) in try file.read(Meta.size, at: offset + Page.headerSize) }
+      let bytes = try withBoltError { () throws(DiskError) in try file.read(Meta.size, at: offset + Page.headerSize) }
       return bytes.withUnsafeBytes { Meta($0) }
     }
     let first = try meta(at: 0)
@@ -272,7 +272,7 @@ public struct BoltReader: Sendable {
   /// The page after the freelist, where the checksum table begins; nil if there is none.
   private static func checksumPage(_ file: any DiskFile, _ meta: Meta) throws(BoltError) -> UInt64? {
     guard meta.freelist < meta.pageCount else { return nil }
-    let header = try boltErrors { () throws(DiskError) in
+    let header = try withBoltError { () throws(DiskError) in
       try file.read(Page.headerSize, at: Int(meta.freelist) * Int(meta.pageSize))
     }
     let start = meta.freelist + UInt64(header.withUnsafeBytes { $0.overflowCount }) + 1
@@ -280,9 +280,9 @@ public struct BoltReader: Sendable {
   }
 
   /// Whether etcd has reused the checksum table's page, which is listed as free. A page in use begins with its ID.
-  private static func hasReusedChecksums(_ file: any DiskFile, _ meta: Meta) throws(BoltError) -> Bool {
+  private static func isChecksumPageReused(_ file: any DiskFile, _ meta: Meta) throws(BoltError) -> Bool {
     guard let start = try checksumPage(file, meta) else { return false }
-    let header = try boltErrors { () throws(DiskError) in
+    let header = try withBoltError { () throws(DiskError) in
       try file.read(Page.headerSize, at: Int(start) * Int(meta.pageSize))
     }
     return header.withUnsafeBytes { $0.pageID } == start
@@ -292,12 +292,12 @@ public struct BoltReader: Sendable {
   private static func checksums(_ file: any DiskFile, _ meta: Meta) throws(BoltError) -> PageChecksums? {
     guard let start = try checksumPage(file, meta) else { return nil }
     let pageSize = Int(meta.pageSize)
-    let bytes = try boltErrors { () throws(DiskError) -> [UInt8] in
+    let bytes = try withBoltError { () throws(DiskError) -> [UInt8] in
       let magic = try file.read(PageChecksums.magic.count, at: Int(start) * pageSize)
       guard magic == PageChecksums.magic else { return [] }
       return try file.read(Int(meta.pageCount - start) * pageSize, at: Int(start) * pageSize)
     }
-    // The table is stamped with transaction 1, but `meta` has transaction 0 if the second meta page is damaged.
+    // Treat transaction 0 as 1, the table's stamp, because `meta` has 0 if the second meta page is damaged.
     return PageChecksums(bytes, transaction: max(1, meta.transaction))
   }
 }

@@ -21,9 +21,9 @@ public struct BoltSalvage {
   public init(_ file: any DiskFile) throws(DiskError) {
     let size = try file.size()
     let metas = (try? BoltReader.metas(file)) ?? []
-    let pageSize = metas.first.map { Int($0.pageSize) } ?? Self.pageSize(of: file)
+    let pageSize = metas.first.map { Int($0.pageSize) } ?? Self.guessPageSize(of: file)
     let pageCount = min(UInt64(size / pageSize), metas.first?.pageCount ?? .max)
-    // Only ``BoltWriter`` ends with transaction 1, and both of its meta pages name the same tree.
+    // Recognize ``BoltWriter`` by its transaction IDs, 0 and 1. Both name the same tree, so neither can be behind.
     let isFromBoltWriter = metas.allSatisfy { $0.transaction <= 1 }
     let checksums = isFromBoltWriter ? Self.checksums(in: file, pageSize: pageSize, pageCount: pageCount) : nil
     func reader(root: UInt64) -> BoltReader {
@@ -123,7 +123,7 @@ public struct BoltSalvage {
   }
 
   /// Guesses the page size of a file without meta pages: the size at which the most pages begin with their own ID.
-  private static func pageSize(of file: any DiskFile) -> Int {
+  private static func guessPageSize(of file: any DiskFile) -> Int {
     let matches = Page.sizes.map { size in
       (2..<256).count { id in
         let header = (try? file.read(8, at: id * size)) ?? []

@@ -37,7 +37,7 @@ public struct BoltWriter {
   public mutating func encode(_ body: (inout BoltEncoder) -> Void) throws(BoltError) {
     body(&encoder)
     guard encoder.bytes.count >= Self.bufferSize else { return }
-    try boltErrors { () throws(DiskError) in
+    try withBoltError { () throws(DiskError) in
       try flush()
       guard offset - syncedOffset >= Self.unsyncedMax else { return }
       try file.sync()
@@ -49,7 +49,7 @@ public struct BoltWriter {
   /// - Returns: the size of the file.
   public mutating func finish() throws(BoltError) -> Int {
     let head = encoder.finish()
-    try boltErrors { () throws(DiskError) in
+    try withBoltError { () throws(DiskError) in
       try flush()
       try file.write(head.metaPages, at: 0)
       try file.sync()

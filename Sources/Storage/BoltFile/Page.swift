@@ -101,7 +101,7 @@ extension [UInt8] {
 
   private static let zeros = [UInt8](repeating: 0, count: BoltWriter.pageSize)
 
-  /// Appends zeros. Appending an array is fast even in debug builds.
+  /// Appends zeros up to `size`. They are copied from `zeros`, because that is fast even in debug builds.
   mutating func pad(to size: Int) {
     while size - count >= Self.zeros.count { append(contentsOf: Self.zeros) }
     append(contentsOf: Self.zeros[..<(size - count)])

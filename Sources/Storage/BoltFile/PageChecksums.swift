@@ -38,7 +38,7 @@ struct PageChecksums: Equatable {
   /// Reads a table; nil if there is none for this transaction.
   init?(_ bytes: [UInt8], transaction: UInt64) {
     guard bytes.count >= Self.headerSize, bytes.starts(with: Self.magic) else { return nil }
-    let isFound = bytes.withUnsafeBytes { buffer in
+    let isValid = bytes.withUnsafeBytes { buffer in
       let count = buffer.number(at: 16, UInt64.self)
       guard buffer.number(at: 8, UInt64.self) == transaction, count <= (buffer.count - Self.headerSize) / 4 else {
         return false
@@ -51,6 +51,6 @@ struct PageChecksums: Equatable {
       checksums = stride(from: Self.headerSize, to: end, by: 4).map { buffer.number(at: $0, UInt32.self) }
       return true
     }
-    guard isFound else { return nil }
+    guard isValid else { return nil }
   }
 }

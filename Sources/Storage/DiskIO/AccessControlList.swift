@@ -21,7 +21,7 @@ struct AccessControlList: Hashable, Sendable {
     }
 
     /// Does nothing on Darwin, where ACL entries for directories use different permissions than those for files.
-    mutating func letReadersSearch() {}
+    mutating func addExecuteForReaders() {}
   #else
     private static let attribute = "system.posix_acl_access"
 
@@ -41,7 +41,7 @@ struct AccessControlList: Hashable, Sendable {
     }
 
     /// Adds `x` to each entry that has `r`.
-    mutating func letReadersSearch() {
+    mutating func addExecuteForReaders() {
       // A version of 4 bytes precedes the entries. Each has 2 bytes for its type, 2 for its permissions and 4 for an ID.
       for index in stride(from: 6, to: bytes.count, by: 8) { bytes[index] |= (bytes[index] & 4) >> 2 }
     }

@@ -5,7 +5,7 @@ public struct AccessRights: Hashable, Sendable {
   private let user: uid_t
   private let group: gid_t
   public var mode: mode_t
-  private var list: AccessControlList
+  private var acl: AccessControlList
 
   /// Reads a file's rights. Returns nil if the file doesn't exist, or if it is another user's file in a shared
   /// directory such as /tmp.
@@ -17,7 +17,7 @@ public struct AccessRights: Hashable, Sendable {
     user = status.st_uid
     group = status.st_gid
     mode = status.st_mode & 0o777
-    list = AccessControlList(of: file)
+    acl = AccessControlList(of: file)
   }
 
   /// Applies these rights to a directory, adding execute permission for everyone who has read permission.
@@ -28,7 +28,7 @@ public struct AccessRights: Hashable, Sendable {
     var rights = self
     let executeForReaders = (mode & 0o044) >> 2
     rights.mode |= 0o700 | executeForReaders
-    rights.list.letReadersSearch()
+    rights.acl.addExecuteForReaders()
     rights.apply(to: descriptor)
   }
 
@@ -37,7 +37,7 @@ public struct AccessRights: Hashable, Sendable {
     let keepsGroup = fchown(descriptor, user, group) == 0 || fchown(descriptor, geteuid(), group) == 0
     // Clear the group bits if the group or the ACL couldn't be set. They would otherwise apply to the wrong group, or
     // give the group everything in the ACL's mask.
-    let keepsGroupRights = keepsGroup && list.apply(to: descriptor)
+    let keepsGroupRights = keepsGroup && acl.apply(to: descriptor)
     // Ignore failure, because some file systems don't support modes.
     _ = fchmod(descriptor, keepsGroupRights ? mode : mode & 0o707)
   }

@@ -4,7 +4,7 @@ import Platform
 /// discarded. If several processes write the same file, the last to commit wins.
 ///
 /// Where the file system allows it, the contents have no name until they are complete, so not even SIGKILL leaves a
-/// partial file. Elsewhere they have a unique hidden name, and the caller must release this object after a signal.
+/// partial file. Elsewhere they have a unique hidden name, which `deinit` removes, so release the object on a signal.
 public final class AtomicFile {
   /// The new contents. Errors name the destination.
   public let contents: any DiskFile
@@ -67,7 +67,8 @@ public final class AtomicFile {
   ///   contents. A replaced file still has either its old or its new contents.
   public func commit(isDurable: Bool = true) throws(DiskError) {
     let oldRights = AccessRights(of: destination)
-    if isDurable || oldRights != nil { try contents.sync() }
+    let replacesFile = oldRights != nil
+    if isDurable || replacesFile { try contents.sync() }
     if !temporaryPathExists {
       // Give the unnamed file its temporary name first, because `linkat` can't replace the destination.
       guard linkat(AT_FDCWD, "/proc/self/fd/\(descriptor)", AT_FDCWD, temporaryPath, AT_SYMLINK_FOLLOW) == 0 else {

@@ -17,7 +17,6 @@ public struct DiskError: Error, Sendable, Equatable {
     case missing
     /// Another process holds the file's lock.
     case locked(processID: Int?)
-    /// The device failed.
     case deviceFailed
     /// This process has too many open files.
     case tooManyFiles
@@ -27,7 +26,6 @@ public struct DiskError: Error, Sendable, Equatable {
     case notAFileName
     /// The file is mounted on its own, so no other file can take its place.
     case mountPoint
-    /// Any other error.
     case other
   }
 

@@ -8,13 +8,13 @@ public final class PinnedFile: Sendable {
   private let identity: (dev_t, ino_t)
 
   init(_ path: String) throws(DiskError) {
-    var named = stat()
-    guard stat(path, &named) == 0 else { throw DiskError(.open, path, errno: errno) }
+    var status = stat()
+    guard stat(path, &status) == 0 else { throw DiskError(.open, path, errno: errno) }
     let descriptor = retrying { open(path, O_RDONLY | O_CLOEXEC) }
     guard descriptor >= 0 else { throw DiskError(.open, path, errno: errno) }
     self.path = path
     self.descriptor = descriptor
-    identity = (named.st_dev, named.st_ino)
+    identity = (status.st_dev, status.st_ino)
   }
 
   deinit { close(descriptor) }

@@ -48,14 +48,14 @@ public struct PosixDisk: Disk {
   }
 
   public func createDirectory(_ path: String) throws(DiskError) {
-    if makeDirectory(path) { return }
+    if makeOwnedDirectory(path) { return }
     let number = errno
     switch number {
     case EEXIST:
       guard isDirectory(path) else { throw DiskError(.createDirectory, path, errno: ENOTDIR) }
     case ENOENT where PosixDisk.folder(of: path) != path:
       try createDirectory(PosixDisk.folder(of: path))
-      guard makeDirectory(path) || errno == EEXIST else {
+      guard makeOwnedDirectory(path) || errno == EEXIST else {
         throw DiskError(.createDirectory, path, errno: errno)
       }
     default:
@@ -114,7 +114,7 @@ public struct PosixDisk: Disk {
 
   public func pin(_ path: String) throws(DiskError) -> PinnedFile? { try PinnedFile(path) }
 
-  private func makeDirectory(_ path: String) -> Bool {
+  private func makeOwnedDirectory(_ path: String) -> Bool {
     guard mkdir(path, 0o700) == 0 else { return false }
     guard owner != nil else { return true }
     let folder = systemOpen(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC, 0)

@@ -80,9 +80,9 @@ final class PosixFile: DiskFile {
     #if os(Linux)
       let result = retrying { fdatasync(openDescriptor) }
     #else
-      // On Darwin, fsync leaves the data in the drive's cache.
+      // Use F_FULLFSYNC, because Darwin's fsync leaves the data in the drive's cache.
       var result = retrying { fcntl(openDescriptor, F_FULLFSYNC) }
-      // Some file systems, such as SMB shares, only support fsync. An I/O error must not be hidden by a second attempt.
+      // Fall back to fsync only if F_FULLFSYNC is unsupported, as on SMB shares, so that no I/O error is hidden.
       if result != 0, [ENOTSUP, ENOTTY, EINVAL].contains(errno) { result = retrying { fsync(openDescriptor) } }
     #endif
     guard result == 0 else { throw DiskError(.sync, path, errno: errno) }
@@ -91,7 +91,7 @@ final class PosixFile: DiskFile {
   func lock() throws(DiskError) {
     if Self.setLock(true, on: openDescriptor) == 0 { return }
     var error = DiskError(.lock, path, errno: errno)
-    if case .locked = error.reason { error.reason = .locked(processID: holder()) }
+    if case .locked = error.reason { error.reason = .locked(processID: likelyLockHolder()) }
     throw error
   }
 
@@ -118,7 +118,7 @@ final class PosixFile: DiskFile {
   }
 
   /// Finds another process that has this file open, since the kernel doesn't report the lock's owner.
-  private func holder() -> Int? {
+  private func likelyLockHolder() -> Int? {
     guard let own = ProcessDirectory.own.openFile(openDescriptor) else { return nil }
     let holder = ProcessDirectory.allIDs.first { id in
       ProcessDirectory(id: id).openFiles.contains { file in

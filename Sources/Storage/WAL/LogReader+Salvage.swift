@@ -72,7 +72,7 @@ private struct SegmentScanner {
     case .nothing:
       isAtEnd = true
       chain = reader.chain
-      // This is a clean end, unless the segment is empty. That is damage, as every segment is created with records.
+      // Report a clean end only after some records. An empty segment is damaged, because none is created empty.
       if offset > 0 { return nil }
     case .torn:
       isAtEnd = try !reader.skipDamage()
@@ -90,7 +90,7 @@ private struct SegmentScanner {
     return .damage(.damaged(path: path, offset: offset, what: problem))
   }
 
-  /// Whether a running member has written at the offset since it was read. Its later writes then look like damage.
+  /// Whether a running member has written at `offset` since `step` was read there, so that the damage is only apparent.
   private func wasAppended(
     to file: any DiskFile, at offset: Int, continuing checksum: CRC32C, since step: SegmentReader.Step
   ) throws(DiskError) -> Bool {

@@ -11,18 +11,18 @@ public enum LogReader {
     var chain: CRC32C?
     for segment in segments {
       let path = "\(folder)/\(segment.fileName)"
-      let file = try logErrors { () throws(DiskError) in try disk.open(path, .read) }
+      let file = try withLogError { () throws(DiskError) in try disk.open(path, .read) }
       defer { file.close() }
-      var reader = try logErrors { () throws(DiskError) in try SegmentReader(file, continuing: chain) }
-      var step = try logErrors { () throws(DiskError) in try reader.next() }
+      var reader = try withLogError { () throws(DiskError) in try SegmentReader(file, continuing: chain) }
+      var step = try withLogError { () throws(DiskError) in try reader.next() }
       while case .record(let record) = step {
         try body(record)
-        step = try logErrors { () throws(DiskError) in try reader.next() }
+        step = try withLogError { () throws(DiskError) in try reader.next() }
       }
       chain = reader.chain
       guard case .damage(var problem) = step else { continue }
       if segment == segments.last {
-        let tail = try logErrors { () throws(DiskError) in try reader.tail(after: step) }
+        let tail = try withLogError { () throws(DiskError) in try reader.tail(after: step) }
         guard case .damage(let tailProblem) = tail else { continue }
         problem = tailProblem
       }

@@ -14,9 +14,9 @@ import Platform
 public final class LogWriter {
   /// Size at which a segment is closed and the next one begun: etcd's 64 MB.
   public static let segmentSize = 64_000_000
-  /// The number of bytes after the last write that are filled with zeros. Syncing a write into existing bytes is faster than
-  /// into reserved space, because the file system has no metadata to update.
-  static let zeroAhead = 256 << 10
+  /// The tail is filled with zeros ahead of the writes, in steps of this size. Overwritten bytes sync faster than
+  /// preallocated space, because the file system has no metadata to update.
+  static let zeroFillSize = 256 << 10
 
   public let folder: String
   /// Bytes of records appended since it was opened.
@@ -57,7 +57,7 @@ public final class LogWriter {
 
   /// Whether the directory contains a log.
   public static func exists(_ folder: String, on disk: any Disk) throws(LogError) -> Bool {
-    try logErrors { () throws(DiskError) in
+    try withLogError { () throws(DiskError) in
       guard try disk.exists(folder) else { return false }
       return try disk.list(folder).contains { Segment(fileName: $0) != nil }
     }
@@ -66,7 +66,7 @@ public final class LogWriter {
   /// Throws if another process has the log open.
   public static func checkUnused(_ folder: String, on disk: any Disk) throws(LogError) {
     guard let last = try segments(in: folder, on: disk).last else { return }
-    try logErrors { () throws(DiskError) in
+    try withLogError { () throws(DiskError) in
       let tail = try disk.open("\(folder)/\(last.fileName)", .update)
       defer { tail.close() }
       try tail.lock()
@@ -75,7 +75,7 @@ public final class LogWriter {
 
   /// The directory's segments, oldest first; throws if there is a gap.
   static func segments(in folder: String, on disk: any Disk) throws(LogError) -> [Segment] {
-    let names = try logErrors { () throws(DiskError) in try disk.list(folder) }
+    let names = try withLogError { () throws(DiskError) in try disk.list(folder) }
     let segments = names.compactMap { Segment(fileName: $0) }
     for (before, after) in zip(segments, segments.dropFirst()) where after.sequence != before.sequence + 1 {
       throw .missingSegment(
@@ -90,7 +90,7 @@ public final class LogWriter {
   public static func create(
     _ folder: String, on disk: any Disk, _ records: [LogRecord], segmentSize: Int = LogWriter.segmentSize
   ) throws(LogError) -> LogWriter {
-    try logErrors { () throws(DiskError) in
+    try withLogError { () throws(DiskError) in
       try disk.createDirectory(folder)
       try disk.syncDirectory(PosixDisk.folder(of: folder))
       let segment = Segment(sequence: 0, firstIndex: 0)
@@ -124,7 +124,7 @@ public final class LogWriter {
       failure = .disk(error)
       throw .disk(error)
     }
-    recordMetadataAndState(records)
+    rememberMetadataAndState(in: records)
   }
 
   /// Releases the segments before the one that contains the entry at `index`.
@@ -151,14 +151,14 @@ public final class LogWriter {
     for record in records { Frame.encode(record.kind, record.payload, chain: &chain, into: &buffer) }
     let end = position + buffer.count
     if end > zeroedEnd, end < segmentSize {
-      zeroedEnd = min(segmentSize, (end / Self.zeroAhead + 1) * Self.zeroAhead)
+      zeroedEnd = min(segmentSize, (end / Self.zeroFillSize + 1) * Self.zeroFillSize)
       buffer.append(contentsOf: [UInt8](repeating: 0, count: zeroedEnd - end))
     }
     let hasZeroPadding = position + buffer.count > end
     do {
       try tail.write(buffer, at: position)
     } catch  where error.reason == .full && hasZeroPadding {
-      // Retry without the padding. If only the padding didn't fit, recovery would replay a write reported as failed.
+      // Retry without the padding: the records may have fit, and recovery must not replay a write reported as failed.
       try tail.write(Array(buffer.prefix(end - position)), at: position)
     }
     byteCount += end - position
@@ -201,7 +201,7 @@ public final class LogWriter {
     return tail
   }
 
-  private func recordMetadataAndState(_ records: [LogRecord]) {
+  private func rememberMetadataAndState(in records: [LogRecord]) {
     for record in records {
       switch record.kind {
       case .metadata: metadata = record
@@ -220,7 +220,7 @@ public struct ReleasedSegments: Sendable {
 
   /// Deletes the segment files, including any left by an earlier attempt. Oldest first, so a crash leaves no gap.
   public func remove() throws(LogError) {
-    try logErrors { () throws(DiskError) in
+    try withLogError { () throws(DiskError) in
       for name in try disk.list(folder) {
         guard let segment = Segment(fileName: name), segment.sequence < firstNeeded else { continue }
         try disk.remove("\(folder)/\(name)")
@@ -231,6 +231,6 @@ public struct ReleasedSegments: Sendable {
 }
 
 /// Runs disk calls and wraps their errors.
-func logErrors<Result>(_ body: () throws(DiskError) -> Result) throws(LogError) -> Result {
+func withLogError<Result>(_ body: () throws(DiskError) -> Result) throws(LogError) -> Result {
   do throws(DiskError) { return try body() } catch { throw .disk(error) }
 }

@@ -19,17 +19,17 @@ public struct RecoveredLog {
     each: (LogRecord) throws(InvalidRecord) -> Void
   ) throws(LogError) -> RecoveredLog {
     let segments = try LogWriter.segments(in: folder, on: disk)
-    let first = try position(of: index, in: segments, folder)
+    let first = try startingSegmentIndex(for: index, in: segments, folder)
     var state: LogRecord?
     var metadata: LogRecord?
     var chain: CRC32C?
     for (number, segment) in segments.enumerated() where number >= first {
       let path = "\(folder)/\(segment.fileName)"
       let isTail = number == segments.count - 1
-      let file = try logErrors { () throws(DiskError) in try disk.open(path, isTail ? .update : .read) }
-      if isTail { try logErrors { () throws(DiskError) in try file.lock() } }
-      var reader = try logErrors { () throws(DiskError) in try SegmentReader(file, continuing: chain) }
-      var step = try logErrors { () throws(DiskError) in try reader.next() }
+      let file = try withLogError { () throws(DiskError) in try disk.open(path, isTail ? .update : .read) }
+      if isTail { try withLogError { () throws(DiskError) in try file.lock() } }
+      var reader = try withLogError { () throws(DiskError) in try SegmentReader(file, continuing: chain) }
+      var step = try withLogError { () throws(DiskError) in try reader.next() }
       while case .record(let record) = step {
         if record.kind == .metadata {
           guard metadata == nil || metadata == record else {
@@ -43,7 +43,7 @@ public struct RecoveredLog {
         } catch {
           throw .damaged(path: path, offset: reader.recordOffset, what: error.what)
         }
-        step = try logErrors { () throws(DiskError) in try reader.next() }
+        step = try withLogError { () throws(DiskError) in try reader.next() }
       }
       chain = reader.chain
       guard isTail else {
@@ -51,7 +51,7 @@ public struct RecoveredLog {
         continue
       }
       var brokenCopy: String?
-      switch try logErrors({ () throws(DiskError) in try reader.tail(after: step) }) {
+      switch try withLogError({ () throws(DiskError) in try reader.tail(after: step) }) {
       case .damage(let problem): throw .damaged(path: path, offset: reader.offset, what: problem)
       case .torn: brokenCopy = path + ".broken"
       case .nothing: break
@@ -67,7 +67,7 @@ public struct RecoveredLog {
 
   /// Cuts off a batch that a crash left incomplete, and opens the log for appending.
   public func resume() throws(LogError) -> LogWriter {
-    try logErrors { () throws(DiskError) in
+    try withLogError { () throws(DiskError) in
       if let brokenCopy {
         try copyLastBatch(to: brokenCopy)
         try tail.truncate(to: lastBatch.upperBound)
@@ -101,15 +101,17 @@ public struct RecoveredLog {
     try writer.disk.syncDirectory(writer.folder)
   }
 
-  /// Makes the last batch durable, since its writer may have crashed before syncing it, or because syncing failed. It
-  /// is written again, because after a failed sync Linux treats unwritten pages as clean.
+  /// Makes the last batch durable, in case its writer crashed or failed to sync it. Syncing without rewriting is not
+  /// enough, because after a failed sync Linux treats unwritten pages as clean.
   private func rewriteLastBatch() throws(DiskError) {
     try tail.write(try tail.read(lastBatch.count, at: lastBatch.lowerBound), at: lastBatch.lowerBound)
     try tail.sync()
   }
 
   /// The segment in which to start reading: the last one that begins at or before an index.
-  private static func position(of index: UInt64, in segments: [Segment], _ folder: String) throws(LogError) -> Int {
+  private static func startingSegmentIndex(for index: UInt64, in segments: [Segment], _ folder: String) throws(LogError)
+    -> Int
+  {
     guard let oldest = segments.first else { throw .missingSegment(folder: folder, what: "it has no segments") }
     guard let found = segments.lastIndex(where: { $0.firstIndex <= index }) else {
       throw .missingSegment(

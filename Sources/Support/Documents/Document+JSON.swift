@@ -32,7 +32,7 @@ extension Document {
 
   private static func unescaped(_ string: ArraySlice<UInt8>) throws(Flaw) -> ArraySlice<UInt8> {
     // An unpaired surrogate becomes an invalid byte, so that the validation rejects it.
-    let text = string.unescaped(halfPair: [0xff])
+    let text = string.unescaped(unpairedSurrogate: [0xff])
     guard String(validating: text, as: UTF8.self) != nil else { throw Flaw("a string is not valid Unicode") }
     return text
   }

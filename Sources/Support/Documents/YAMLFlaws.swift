@@ -27,11 +27,12 @@ extension Document.Flaw {
     func line(_ place: Document.Place) -> Substring { lines.dropFirst(place.line - 1).first ?? "" }
     func missingSpace(_ place: Document.Place) -> Self? {
       let word = line(place).trimmingWhitespace().prefix { !$0.isWhitespace }
-      guard word.dropLast().contains(":"), !word.hasSuffix(":"), !word.hasPrefix("#") else { return nil }
+      let hasInnerColon = word.dropLast().contains(":") && !word.hasSuffix(":")
+      guard hasInnerColon, !word.hasPrefix("#") else { return nil }
       let message = "a space is missing after the colon"
       return Self("\(message) in \(word)", withoutContent: message, at: place)
     }
-    // A no-break space causes an error on its own line or on the next.
+    // Look for a no-break space on the error's line and the one before, because libyaml may report it a line late.
     let nearbyLines = lines.prefix(place.line).dropFirst(max(0, place.line - 2))
     if let index = nearbyLines.lastIndex(where: { $0.contains(":\u{a0}") }) {
       self.init("a no-break space follows the colon; type a plain one", at: Document.Place(line: index + 1, column: 1))

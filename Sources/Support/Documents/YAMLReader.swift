@@ -9,11 +9,11 @@ extension Document {
     do {
       return try YAMLReader.documents(in: bytes, valueLimit: valueLimit)
     } catch {
+      // Retry as JSON if that stays within the limit, because libyaml rejects some valid JSON, such as surrogate pairs.
       var nesting = JSONNesting()
       nesting.add(bytes[...])
       if error == .tooManyValues || nesting.valueCount > valueLimit { throw error }
-      // Retry as JSON, because libyaml rejects some valid JSON, such as surrogate pairs.
-      guard let json = try? Document(json: bytes), json.height <= maxDepth else { throw error }
+      guard let json = try? Document(json: bytes), json.nestingDepth <= maxDepth else { throw error }
       return [json]
     }
   }
@@ -22,9 +22,9 @@ extension Document {
   static let maxDepth = 100
 
   /// The nesting depth of maps and lists; 0 for a scalar.
-  fileprivate var height: Int {
+  fileprivate var nestingDepth: Int {
     guard let inner = items ?? members?.map(\.value) else { return 0 }
-    return (inner.map(\.height).max() ?? 0) + 1
+    return (inner.map(\.nestingDepth).max() ?? 0) + 1
   }
 
   /// The number of scalars, lists and maps, including the names in maps.
@@ -109,7 +109,7 @@ private struct YAMLReader {
       content = try scalar(event)
     } else {
       guard depth < Document.maxDepth else { throw .tooDeep(at: event.place) }
-      if let tag = event.tag, tag != "!!map", tag != "!!seq" { throw unknown(tag, event) }
+      if let tag = event.tag, tag != "!!map", tag != "!!seq" { throw unknownTagError(tag, event) }
       var values: [Document] = []
       while true {
         let inner = try next()
@@ -133,7 +133,7 @@ private struct YAMLReader {
         throw Flaw("the value after !!binary is not Base64", at: event.place)
       }
       return .text(bytes)
-    case let tag?: throw unknown(tag, event)
+    case let tag?: throw unknownTagError(tag, event)
     }
   }
 
@@ -147,7 +147,7 @@ private struct YAMLReader {
     guard aliasByteCount <= Self.aliasByteLimit else {
       throw Flaw("the aliases stand for more than \(Self.aliasByteLimit >> 20) MiB", at: event.place)
     }
-    guard depth + document.height <= Document.maxDepth else { throw .tooDeep(at: event.place) }
+    guard depth + document.nestingDepth <= Document.maxDepth else { throw .tooDeep(at: event.place) }
     return document
   }
 
@@ -204,7 +204,7 @@ private struct YAMLReader {
     return event
   }
 
-  private func unknown(_ tag: String, _ event: Event) -> Flaw {
+  private func unknownTagError(_ tag: String, _ event: Event) -> Flaw {
     let problem = "is unknown; a value that begins with ! needs quotes"
     return Flaw("the tag \(tag) \(problem)", withoutContent: "the tag \(problem)", at: event.place)
   }

@@ -7,13 +7,13 @@ struct YAMLScalar {
   /// The scalar's bytes. They are borrowed, because reference counting would slow down the writer noticeably.
   let bytes: UnsafeBufferPointer<UInt8>
   private(set) var style = Style.plain
-  private var hasBreak = false
+  private var hasLineBreak = false
 
   /// Whether the scalar can be a key without the `?` indicator: a single line of at most 128 bytes.
   var isSimpleKey: Bool {
     let base64Length = (bytes.count + 2) / 3 * 4
     let length = style == .binary ? "!!binary".utf8.count + base64Length : bytes.count
-    return !hasBreak && length <= 128
+    return !hasLineBreak && length <= 128
   }
 
   /// A scalar that may be read as any type, such as `8080`. In contrast, `init(text:)` must read back as a string.
@@ -42,7 +42,7 @@ struct YAMLScalar {
     for scalar in text.unicodeScalars {
       if !scalar.isYAMLPrintable { needsEscapes = true }
       if scalar.isYAMLBreak {
-        hasBreak = true
+        hasLineBreak = true
         // Escape trailing spaces and line breaks other than LF, which editors and YAML parsers treat inconsistently.
         if previous == " " || (isText && scalar != "\n") { needsEscapes = true }
       }
@@ -50,7 +50,7 @@ struct YAMLScalar {
       if (previous == ":" && scalar == " ") || (previous == " " && scalar == "#") { style = .singleQuoted }
       previous = scalar
     }
-    if hasBreak { style = isText ? .literal : .singleQuoted }
+    if hasLineBreak { style = isText ? .literal : .singleQuoted }
     // A literal block may lose leading or trailing blank lines, or a final space, so use escapes for those too.
     let newline = UInt8(ascii: "\n")
     let endsWithSpace = previous == " "

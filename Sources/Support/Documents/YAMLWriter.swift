@@ -9,7 +9,7 @@ extension Document {
   package var sortedYAML: [UInt8] { YAMLWriter(self, sortsMembers: true).output.bytes }
 }
 
-/// Writes the same text as the emitter of libyaml, which is several times slower.
+/// Writes the same text as libyaml's emitter, but several times faster.
 private struct YAMLWriter: ~Copyable {
   /// What precedes a value on its line. An indicator is `-`, or the `?` or `:` of a long key.
   private enum Prefix { case nothing, key, indicator }

@@ -12,6 +12,7 @@ public enum GoValue {
     }
   }
 
+  /// Runs a parser and returns its error message, or nil if it succeeds.
   public static func problem(_ body: () throws(Problem) -> Void) -> String? {
     do throws(Problem) {
       try body()

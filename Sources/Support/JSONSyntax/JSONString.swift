@@ -1,8 +1,8 @@
 extension ArraySlice<UInt8> {
   /// Decodes a JSON string to UTF-8. `self` is the valid text between the quotes.
   ///
-  /// - Parameter halfPair: the replacement for an unpaired UTF-16 surrogate. The default is U+FFFD.
-  package func unescaped(halfPair: [UInt8] = [0xef, 0xbf, 0xbd]) -> ArraySlice<UInt8> {
+  /// - Parameter unpairedSurrogate: the replacement for an unpaired UTF-16 surrogate. The default is U+FFFD.
+  package func unescaped(unpairedSurrogate: [UInt8] = [0xef, 0xbf, 0xbd]) -> ArraySlice<UInt8> {
     guard var index = firstIndex(of: UInt8(ascii: "\\")) else { return self }
     var text = Array(self[startIndex..<index])
     while index < endIndex {
@@ -30,7 +30,7 @@ extension ArraySlice<UInt8> {
             index += 6  // Skip the second `\uXXXX`.
           }
         }
-        text.append(contentsOf: scalar.map { Array($0.utf8) } ?? halfPair)
+        text.append(contentsOf: scalar.map { Array($0.utf8) } ?? unpairedSurrogate)
       default: text.append(code)
       }
     }

@@ -5,7 +5,6 @@ package indirect enum JSONValue {
 
   case null
   case bool(Bool)
-  /// `-1.5e3`
   case number(ArraySlice<UInt8>)
   /// The text between the quotes, with its escapes.
   case string(ArraySlice<UInt8>)

@@ -48,7 +48,7 @@ private final class SignalHub: Sendable {
     // Exiting on failure is safe, because the first watch is created at startup, before there is any data to lose.
     guard pipe(&ends) == 0 else { ResourceShortage("cannot watch for signals", code: errno).endProcess() }
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-    // A blocking write in the handler would suspend the interrupted code.
+    // Make the write end non-blocking, so that a full pipe can't suspend the code that the handler interrupted.
     _ = fcntl(ends[1], F_SETFL, O_NONBLOCK)
     writeEnd.store(ends[1], ordering: .sequentiallyConsistent)
 

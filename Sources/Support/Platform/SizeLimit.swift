@@ -1,4 +1,4 @@
-/// The maximum size of an input that is held in memory. There is deliberately no unlimited value.
+/// The maximum size of an input that is held in memory. Every input must have a limit.
 public struct SizeLimit: Sendable, CustomStringConvertible {
   public let bytes: Int
 

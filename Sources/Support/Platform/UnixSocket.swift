@@ -10,7 +10,7 @@ public enum UnixSocket {
   public static var temporaryDirectory: String {
     let path = getenv("TMPDIR").map { String(cString: $0) } ?? ""
     // A socket path is limited to 104 bytes, so leave room for the directory, the file name and the 17-byte suffix
-    // that ssh adds to its control socket. ssh would also expand % and $ in the path.
+    // that ssh adds to its control socket. Also avoid % and $, which ssh would expand.
     let isUsable = path.hasPrefix("/") && path.utf8.count <= 60 && !path.contains(where: "%$".contains)
     return isUsable ? path : "/tmp"
   }

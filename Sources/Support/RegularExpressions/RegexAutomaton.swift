@@ -30,22 +30,22 @@ package final class RegexAutomaton {
   private var table = [UInt16](repeating: 0, count: 3 * width)
   /// Marks the ASCII pairs `ab` for which `ab` and `b` lead from the start state to the same state, so that `a` can be
   /// skipped. Most pairs qualify. Unlike transitions, these lookups are independent, so the CPU can overlap them.
-  private let isIdlePair: UnsafeMutableBufferPointer<Bool>
+  private let isSkippablePair: UnsafeMutableBufferPointer<Bool>
   private var cacheBytesLeft = 4 << 20
   /// The result of the last move that wasn't in the table.
-  private var current = State()
+  private var lastComputed = State()
 
   package init(_ tree: RegexTree) throws {
     program = try RegexProgram(tree)
     reversed = try RegexProgram(tree, reversing: program)
     atoms = try program.atoms.sorted { $0.value < $1.value }
       .map { try Regex(forLines: $0.key.text, ignoresCase: $0.key.ignoresCase) }
-    isIdlePair = .allocate(capacity: 1 << 16)
-    isIdlePair.initialize(repeating: false)
+    isSkippablePair = .allocate(capacity: 1 << 16)
+    isSkippablePair.initialize(repeating: false)
     classes[Self.lineEnd] = CharacterClass()
   }
 
-  deinit { isIdlePair.deallocate() }
+  deinit { isSkippablePair.deallocate() }
 
   package func matches(_ line: UnsafeRawBufferPointer) -> Bool {
     var state = Self.lineStart
@@ -78,7 +78,7 @@ package final class RegexAutomaton {
 
   /// The fast path for ASCII. Stops before the last byte, a match, or a move that isn't cached.
   private func followTable(through line: UnsafeRawBufferPointer, from start: Int, in first: Int) -> (Int, state: Int) {
-    table.withUnsafeBufferPointer { [isIdlePair] table in
+    table.withUnsafeBufferPointer { [isSkippablePair] table in
       var position = start
       var state = first
       let last = line.count - 1
@@ -90,17 +90,17 @@ package final class RegexAutomaton {
         let reached = next(from: state, at: position)
         if reached <= Self.matched { break }  // Either `uncached` or `matched`.
         state = reached
-        // If no earlier byte affects the state, record whether this pair is idle, and skip all known idle pairs.
+        // If no earlier byte affects the state, record whether this pair is skippable, and skip all known ones.
         if state == next(from: Self.lineStart, at: position) {
           let stateIfSkipped = next(from: Self.lineStart, at: position + 1)
           if stateIfSkipped > Self.matched, stateIfSkipped == next(from: state, at: position + 1) {
-            isIdlePair[pair(at: position)] = true
+            isSkippablePair[pair(at: position)] = true
           }
           var end = position  // The first loop below is the second one, unrolled for speed.
-          while end &+ 4 <= last, isIdlePair[pair(at: end)], isIdlePair[pair(at: end &+ 1)],
-            isIdlePair[pair(at: end &+ 2)], isIdlePair[pair(at: end &+ 3)]
+          while end &+ 4 <= last, isSkippablePair[pair(at: end)], isSkippablePair[pair(at: end &+ 1)],
+            isSkippablePair[pair(at: end &+ 2)], isSkippablePair[pair(at: end &+ 3)]
           { end &+= 4 }
-          while end < last, isIdlePair[pair(at: end)] { end &+= 1 }
+          while end < last, isSkippablePair[pair(at: end)] { end &+= 1 }
           // Stop one byte early, because the byte at `end` may be followed by a combining mark.
           position = max(position, end - 1)
           state = next(from: Self.lineStart, at: position)
@@ -115,7 +115,7 @@ package final class RegexAutomaton {
     guard column < Self.width, state != Self.uncached else { return computeMove(from: state, column: column) }
     let cell = state * Self.width + column
     if table[cell] == Self.uncached {
-      // Also cache the transition from the start state, which `followTable` needs to detect idle pairs.
+      // Also cache the transition from the start state, which `followTable` needs to detect skippable pairs.
       if state != Self.lineStart { _ = move(from: Self.lineStart, column: column) }
       table[cell] = UInt16(computeMove(from: state, column: column))
     }
@@ -130,19 +130,21 @@ package final class RegexAutomaton {
   /// Runs the program over one character, and returns the number of the next state, which is cached if there is room.
   private func computeMove(from state: Int, column: Int) -> Int {
     let character = characterClass(at: column)
-    if state != Self.uncached { current = states[state] }
-    if program.advance(&current.active, from: current.left, over: character.kind, accepted: character.accepted) {
+    if state != Self.uncached { lastComputed = states[state] }
+    if program.advance(
+      &lastComputed.active, from: lastComputed.left, over: character.kind, accepted: character.accepted)
+    {
       return Self.matched
     }
-    current.left = character.kind
+    lastComputed.left = character.kind
     // Once the cache is full, skip the lookup until no partial match remains, because it would cost more than it saves.
-    if state == Self.uncached, !current.active.isEmpty { return Self.uncached }
-    current.active.sort()
-    if let known = stateNumbers[current] { return known }
+    if state == Self.uncached, !lastComputed.active.isEmpty { return Self.uncached }
+    lastComputed.active.sort()
+    if let known = stateNumbers[lastComputed] { return known }
     guard cacheBytesLeft > 0 else { return Self.uncached }
-    cacheBytesLeft -= Self.width * MemoryLayout<UInt16>.size + current.active.capacity * MemoryLayout<Int>.size
-    stateNumbers[current] = states.count
-    states.append(current)
+    cacheBytesLeft -= Self.width * MemoryLayout<UInt16>.size + lastComputed.active.capacity * MemoryLayout<Int>.size
+    stateNumbers[lastComputed] = states.count
+    states.append(lastComputed)
     table += repeatElement(UInt16(Self.uncached), count: Self.width)
     return states.count - 1
   }

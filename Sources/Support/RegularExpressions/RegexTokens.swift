@@ -24,7 +24,7 @@ package struct RegexTokens {
   }
 
   private static func firstPiece(of text: Substring) -> Substring {
-    // A `]` at the start of a bracket expression doesn't close it.
+    // Keep `[:punct:]` whole for `init` to replace. Keep `[]` and `[^]` whole, because that `]` is a literal.
     for opening in ["[:punct:]", "[]", "[^]"] where text.hasPrefix(opening) { return text.prefix(opening.count) }
     guard text.first == "\\" else { return text.prefix(1) }
     // An escape has two characters, except for `\Q…\E`, `\p{…}`, `\xHH` and `\cX`.
@@ -38,7 +38,7 @@ package struct RegexTokens {
     return withoutEscapesAndBrackets.contains(/(?:[*+?]|\{[\d,]+\})\?/)
   }
 
-  /// The pattern for Swift's `Regex`, which lacks `\<` and `\>`. Each matches a word boundary or the literal bracket.
+  /// The pattern for Swift's `Regex`, which lacks `\<` and `\>`. They become "a word boundary or that bracket".
   package var swiftPattern: String {
     let replacements = [#"\<"#: #"(?:<|\b(?=\w))"#, #"\>"#: #"(?:>|\b(?!\w))"#]
     return all.map { replacements[$0] ?? $0 }.joined()
@@ -46,8 +46,8 @@ package struct RegexTokens {
 }
 
 extension Regex<AnyRegexOutput> {
-  /// Compiles a pattern that matches lines as grep does.
-  /// By Unicode's default rules, `redis.prod.svc` would be a single word, and `.` would not match a carriage return.
+  /// Compiles a pattern that matches lines as grep does. It overrides the default Unicode rules, by which
+  /// `redis.prod.svc` would be a single word, and `.` would not match a carriage return.
   package init(forLines pattern: String, ignoresCase: Bool) throws {
     self = try Regex(pattern).ignoresCase(ignoresCase).wordBoundaryKind(.simple).dotMatchesNewlines()
   }

@@ -28,7 +28,7 @@ package indirect enum RegexTree {
 
   /// Returns literals for prefiltering: every match contains at least one of them. `[[]]` means that none is known.
   ///
-  /// - Parameter isUseful: selects one of several candidate sets. The sets with the longest literals are tried first.
+  /// - Parameter isUseful: whether a candidate set of literals is a good filter. The longest literals are tried first.
   package func requiredTexts(preferring isUseful: ([[UInt8]]) -> Bool) -> [[UInt8]] {
     switch self {
     case .atom, .anchor: return [[]]
@@ -48,7 +48,7 @@ package indirect enum RegexTree {
   private var literalByte: UInt8? {
     guard case .atom(let atom) = self, !atom.ignoresCase else { return nil }
     if atom.text == #"\."# { return UInt8(ascii: ".") }
-    // The dot is a wildcard. K, ; and ` also match equivalent non-ASCII characters, such as the Kelvin sign.
+    // Exclude the wildcard, and the three characters with non-ASCII equivalents: "K" also matches the Kelvin sign.
     guard atom.text.utf8.count == 1, !".K;`".contains(atom.text) else { return nil }
     return atom.text.utf8.first
   }

@@ -10,7 +10,7 @@ public struct EtcdMethod: Sendable {
     case reads
     case writes
     /// Calling it twice has the same result as calling it once.
-    case writesRepeatably
+    case writesIdempotently
   }
 
   /// The gRPC path, such as `/etcdserverpb.KV/Range`.

@@ -41,7 +41,7 @@ public struct InitialCluster: Sendable {
   ///   - advertised: this member's `--initial-advertise-peer-urls`.
   public func check(_ name: String, advertising advertised: [EtcdURL]) throws(EtcdError) {
     guard let localMember = initialMembers.first(where: { $0.name == name }) else {
-      throw Self.refusal(
+      throw Self.configurationError(
         "couldn't find local name \(GoValue.quoted(name)) in the initial cluster configuration",
         "list every member in --initial-cluster, including this member: --initial-cluster \(name)=URL,…")
     }
@@ -49,19 +49,19 @@ public struct InitialCluster: Sendable {
     let mismatchRemedy = "use the same URLs for \(name) in --initial-cluster and --initial-advertise-peer-urls"
     let unadvertised = localMember.peerURLs.filter { !advertised.contains($0) }
     if !unadvertised.isEmpty {
-      throw Self.refusal(
+      throw Self.configurationError(
         "--initial-cluster has \(Self.text([InitialMember(name: name, peerURLs: unadvertised)])) "
           + "but missing from --initial-advertise-peer-urls=\(advertised.joined(separator: ","))", mismatchRemedy)
     }
     let unlisted = advertised.filter { !localMember.peerURLs.contains($0) }
     if !unlisted.isEmpty {
-      throw Self.refusal(
+      throw Self.configurationError(
         "--initial-advertise-peer-urls has \(unlisted.joined(separator: ",")) "
           + "but missing from --initial-cluster=\(Self.text([localMember]))", mismatchRemedy)
     }
     let allURLs = initialMembers.flatMap(\.peerURLs)
     if Set(allURLs).count < allURLs.count {
-      throw Self.refusal(
+      throw Self.configurationError(
         "initial cluster \(Self.text(initialMembers)) has duplicate url", "use different peer URLs for each member")
     }
   }
@@ -71,7 +71,7 @@ public struct InitialCluster: Sendable {
     return entries.joined(separator: ",")
   }
 
-  private static func refusal(_ message: String, _ remedy: String) -> EtcdError {
+  private static func configurationError(_ message: String, _ remedy: String) -> EtcdError {
     EtcdError(.failedPrecondition, message, remedy: remedy)
   }
 }

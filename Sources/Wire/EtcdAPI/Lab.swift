@@ -49,7 +49,6 @@ public enum LabAction: Sendable, Hashable {
 public struct LabQuorum: Sendable, Equatable {
   /// The leader, if it has a quorum; nil if there is none.
   public var leader: String?
-  /// The number of voters.
   public var voterCount: Int
   /// The number of voters that run and can reach the leader; without a leader, the size of the largest connected group.
   public var reachableCount: Int
@@ -71,7 +70,6 @@ extension LabQuorum: CustomStringConvertible {
   }
 }
 
-/// The state of a member.
 public struct LabMember: Sendable, Equatable {
   public enum Condition: String, Sendable {
     case up, paused, stopped
@@ -138,7 +136,6 @@ public struct LabMember: Sendable, Equatable {
   }
 }
 
-/// An event in a cluster.
 public struct LabEvent: Sendable, Equatable {
   public enum Kind: Sendable, Equatable {
     case done(LabAction)

@@ -102,7 +102,7 @@ public struct LockRecipe: Sendable {
     }
   }
 
-  /// Waits until a key is deleted or the deadline passes. Reread the key in both cases: a proxy can drop a watch.
+  /// Waits until a key is deleted or the deadline passes. The caller rereads it, as a proxy can drop a watch.
   private func waitForDeletion(
     of key: Data, from revision: Int64, until deadline: ContinuousClock.Instant
   ) async throws(EtcdError) {

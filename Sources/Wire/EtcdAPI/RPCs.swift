@@ -38,9 +38,9 @@ public enum RPCs {
 
   // MARK: Lease
   public static let leaseGrant = RPC<LeaseGrantRequest, LeaseGrantResponse>(
-    "etcdserverpb.Lease/LeaseGrant", .writesRepeatably, at: "/lease/grant")
+    "etcdserverpb.Lease/LeaseGrant", .writesIdempotently, at: "/lease/grant")
   public static let leaseRevoke = RPC<LeaseRevokeRequest, LeaseRevokeResponse>(
-    "etcdserverpb.Lease/LeaseRevoke", .writesRepeatably, at: "/lease/revoke", "/kv/lease/revoke")
+    "etcdserverpb.Lease/LeaseRevoke", .writesIdempotently, at: "/lease/revoke", "/kv/lease/revoke")
   public static let leaseKeepAlive = RPC<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
     "etcdserverpb.Lease/LeaseKeepAlive", .reads, .both, at: "/lease/keepalive")
   public static let leaseTimeToLive = RPC<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
@@ -62,20 +62,20 @@ public enum RPCs {
 
   // MARK: Maintenance
   public static let alarm = RPC<AlarmRequest, AlarmResponse>(
-    "etcdserverpb.Maintenance/Alarm", .writesRepeatably, at: "/maintenance/alarm")
+    "etcdserverpb.Maintenance/Alarm", .writesIdempotently, at: "/maintenance/alarm")
   public static let status = RPC<StatusRequest, StatusResponse>(
     "etcdserverpb.Maintenance/Status", .reads, at: "/maintenance/status")
   public static let defragment = RPC<DefragmentRequest, DefragmentResponse>(
     "etcdserverpb.Maintenance/Defragment", .writes, at: "/maintenance/defragment")
   public static let hash = RPC<HashRequest, HashResponse>(
     "etcdserverpb.Maintenance/Hash", .reads, at: "/maintenance/hash")
-  // Before etcd 3.6, HashKV shared Hash's gateway path and was unreachable there.
+  // Use etcd 3.6's gateway path, because older releases give HashKV the same path as Hash, which hides it.
   public static let hashKV = RPC<HashKVRequest, HashKVResponse>(
     "etcdserverpb.Maintenance/HashKV", .reads, at: "/maintenance/hashkv")
   public static let snapshot = RPC<SnapshotRequest, SnapshotResponse>(
     "etcdserverpb.Maintenance/Snapshot", .reads, .server, at: "/maintenance/snapshot")
   public static let moveLeader = RPC<MoveLeaderRequest, MoveLeaderResponse>(
-    "etcdserverpb.Maintenance/MoveLeader", .writesRepeatably, at: "/maintenance/transfer-leadership")
+    "etcdserverpb.Maintenance/MoveLeader", .writesIdempotently, at: "/maintenance/transfer-leadership")
   public static let downgrade = RPC<DowngradeRequest, DowngradeResponse>(
     "etcdserverpb.Maintenance/Downgrade", .writes, at: "/maintenance/downgrade")
 

@@ -6,7 +6,7 @@ public enum SharedAdvice {
     empty data directory. Keep the old directory
     """
 
-  /// The advice for a damaged data directory. Restoring only one member would make its data differ from the others'.
+  /// The advice for a damaged data directory. It says to restore all members or none, so that their data stays equal.
   public static let damagedDataDirectory = """
     the data directory was not changed; \(replaceMember). Restore a snapshot only if the whole cluster is lost, \
     and in that case restore every member. To do that, or to recover the keys from this directory, see \

@@ -21,11 +21,11 @@ public struct WatchPosition: Sendable {
   private let deliversProgress: Bool
   public private(set) var isCreated = false
   /// Whether progress was requested only to advance this position. The caller doesn't get those responses.
-  private var isInternalRequest = false
+  private var expectsInternalReply = false
   private var isCallerWaiting = false  // Whether the caller's own progress request is unanswered.
   /// The revision in the last response to an internal progress request; nil if events have arrived since.
-  private var progressRevision: Int64?
-  /// The unconfirmed `progressRevision` of a lost stream. Events before it may not have arrived (see
+  private var unconfirmedProgress: Int64?
+  /// The `unconfirmedProgress` of a lost stream. Events before it may not have arrived (see
   /// ``willAskInternally()``), so it is used only if the start revision has been compacted.
   private var previousStreamProgress: Int64?
   /// The fragments of an incomplete response. The start revision changes only when it is complete: if some events of a
@@ -41,18 +41,18 @@ public struct WatchPosition: Sendable {
   /// Call this when responses will come from a new stream.
   public mutating func reconnected() {
     fragments = nil
-    isInternalRequest = false
+    expectsInternalReply = false
     isCallerWaiting = false
-    previousStreamProgress = progressRevision.take() ?? previousStreamProgress
+    previousStreamProgress = unconfirmedProgress.take() ?? previousStreamProgress
   }
 
-  /// The first revision that a watch still has to deliver, if no events are on their way.
-  public var nextRevisionIfQuiet: Int64 { max(request.startRevision, (progressRevision ?? 0) + 1) }
+  /// The first revision still to deliver, assuming that no earlier events follow the last progress response.
+  public var nextRevisionIfQuiet: Int64 { max(request.startRevision, (unconfirmedProgress ?? 0) + 1) }
 
   /// Restarts the watch after `revision`, once the cluster has been wiped or restored.
   public mutating func restart(after revision: Int64) {
     request.startRevision = revision + 1
-    progressRevision = nil
+    unconfirmedProgress = nil
     previousStreamProgress = nil
   }
 
@@ -62,17 +62,17 @@ public struct WatchPosition: Sendable {
   /// - Returns: whether to send the request. False while the caller's own progress request is unanswered, because the
   ///   two responses would be indistinguishable.
   public mutating func willAskInternally() -> Bool {
-    if let progressRevision { request.startRevision = max(request.startRevision, progressRevision + 1) }
-    progressRevision = nil
+    if let unconfirmedProgress { request.startRevision = max(request.startRevision, unconfirmedProgress + 1) }
+    unconfirmedProgress = nil
     // Skip only one round for the caller's request, because etcd may never answer it if the watch is behind.
     defer { isCallerWaiting = false }
-    if !isCallerWaiting { isInternalRequest = true }
-    return isInternalRequest
+    if !isCallerWaiting { expectsInternalReply = true }
+    return expectsInternalReply
   }
 
   /// Call this before requesting progress for the caller, who gets the next response.
   public mutating func willAskForCaller() {
-    isInternalRequest = false
+    expectsInternalReply = false
     isCallerWaiting = true
   }
 
@@ -90,16 +90,16 @@ public struct WatchPosition: Sendable {
       defer { isCreated = true }
       return isCreated ? .nothing : .deliver(response)
     }
-    guard let whole = assembled(response) else { return .nothing }
+    guard let whole = reassemble(response) else { return .nothing }
     if let last = whole.events.last {
       request.startRevision = last.kv.modRevision + 1
-      progressRevision = nil
+      unconfirmedProgress = nil
       previousStreamProgress = nil
     } else if whole.watchID != Self.progressReplyWatchID {  // A periodic progress notification.
       request.startRevision = max(request.startRevision, whole.header.revision + 1)
       if !deliversProgress { return .nothing }
-    } else if isInternalRequest {
-      progressRevision = whole.header.revision
+    } else if expectsInternalReply {
+      unconfirmedProgress = whole.header.revision
       return .nothing
     } else {  // The response to the caller's progress request.
       isCallerWaiting = false
@@ -110,7 +110,7 @@ public struct WatchPosition: Sendable {
   /// The watch ID in the response to a progress request.
   private static let progressReplyWatchID: Int64 = -1
 
-  private mutating func assembled(_ response: WatchResponse) -> WatchResponse? {
+  private mutating func reassemble(_ response: WatchResponse) -> WatchResponse? {
     var whole = response
     if let fragments {
       whole = fragments

@@ -6,13 +6,13 @@ public struct WatchStream: Sendable {
   public private(set) var responses: ResponseStream<WatchResponse>
   /// Tracks how far a remote watch has caught up; nil for an in-process node, whose watches are always current.
   package var remote: (any RemoteWatch)?
-  private let onProgress: @Sendable () async throws(EtcdError) -> Void
+  private let sendProgressRequest: @Sendable () async throws(EtcdError) -> Void
 
   public init(
     responses: ResponseStream<WatchResponse>, requestProgress: @escaping @Sendable () async throws(EtcdError) -> Void
   ) {
     self.responses = responses
-    self.onProgress = requestProgress
+    self.sendProgressRequest = requestProgress
   }
 
   /// Returns a copy of this watch that gets its responses from `next`.
@@ -39,7 +39,7 @@ public struct WatchStream: Sendable {
   }
 
   /// Requests a response without events, which reports the revision up to which everything was delivered.
-  public func requestProgress() async throws(EtcdError) { try await onProgress() }
+  public func requestProgress() async throws(EtcdError) { try await sendProgressRequest() }
 
   @Sendable public func cancel() { responses.cancel() }
 }

@@ -33,7 +33,7 @@ private final class PausedWork {
 
   private func startTimer() {
     let loop = loop.assumeIsolated()
-    // The timer starts after the tasks that are already queued. It is short, so that the thread polls without sleeping.
+    // Start the timer after the already queued tasks, and keep it short, so that the thread polls without sleeping.
     loop.execute { loop.scheduleTask(in: .microseconds(3), self.resumeFirst) }
   }
 

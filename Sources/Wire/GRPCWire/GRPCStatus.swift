@@ -81,7 +81,7 @@ extension GRPCStatus {
   init(reset code: HTTP2ErrorCode) {
     let text = "the server reset the call with \(code)"
     switch code {
-    // REFUSED_STREAM should mean that the call wasn't processed, but it isn't marked safe to retry. HAProxy also sends
+    // Don't mark REFUSED_STREAM as safe to retry. It should mean that the call wasn't processed, but HAProxy also sends
     // it for a forwarded call if the server then closes the connection.
     case .refusedStream: self = .local(.unavailable, text, .reset(code))
     case .cancel: self = .local(.cancelled, text, .reset(code))

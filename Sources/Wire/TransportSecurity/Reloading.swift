@@ -23,16 +23,16 @@ final class Reloading<Value: Sendable>: Sendable {
   private let state: Mutex<Current>
 
   /// - Parameters:
-  ///   - kind: names the first file in the log, such as `cert-file`.
+  ///   - logKey: names the first file in the log, such as `cert-file`.
   ///   - consequence: for the log, what happens while the files can't be used.
   /// - Throws: an error that names the file that can't be used.
   init(
-    _ kind: String, _ files: [String?], _ logger: Logger,
+    _ logKey: String, _ files: [String?], _ logger: Logger,
     onFailure consequence: String = "still using the previously loaded files",
     read: @escaping @Sendable () throws(EtcdError) -> Value
   ) throws(EtcdError) {
     self.files = files.compactMap { $0 }
-    metadata = [kind: "\(self.files.first ?? "")"]
+    metadata = [logKey: "\(self.files.first ?? "")"]
     self.logger = logger
     self.consequence = consequence
     self.read = read

@@ -41,7 +41,7 @@ public final class ReloadingTLS: Sendable {
     revocations = try Reloading("crl-file", [settings.revocationFile], logger, onFailure: "refusing all certificates") {
       () throws(EtcdError) in
       try settings.revocationFile.map { file throws(EtcdError) in
-        try RevocationList(file: file, from: settings.flagOfClients("crl-file"))
+        try RevocationList(file: file, from: settings.clientFlag("crl-file"))
       }
     }
   }
@@ -99,11 +99,11 @@ public final class ReloadingTLS: Sendable {
     var verifier = CertificateVerifier(
       of: settings.otherSide, for: usage, trusting: trusted.value)
     verifier.revocations = revoked.value
-    verifier.problemOfRevocations = revoked.problem
+    verifier.revocationListError = revoked.problem
     verifier.allowedHostnames = .init(
-      names: settings.allowedHostnames, flag: settings.flagOfClients("cert-allowed-hostname"))
+      names: settings.allowedHostnames, flag: settings.clientFlag("cert-allowed-hostname"))
     verifier.allowedCommonNames = .init(
-      names: settings.allowedCommonNames, flag: settings.flagOfClients("cert-allowed-cn"))
+      names: settings.allowedCommonNames, flag: settings.clientFlag("cert-allowed-cn"))
     return (verifier, [trusted.version, revoked.version])
   }
 }

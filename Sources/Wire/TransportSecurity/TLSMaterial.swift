@@ -17,7 +17,7 @@ struct TLSMaterial: Sendable {
     let chain = try Self.certificates(in: certificateFile, settings.flag("cert-file"))
     let key = try Self.key(in: keyFile, settings.flag("key-file"))
     warning = Self.validityProblem(of: chain).map { "\(certificateFile): \($0)" }
-    if !settings.verifiesClients, let flag = settings.flagOnClientCertificates {
+    if !settings.verifiesClients, let flag = settings.flagRequiringClientCertificates {
       throw Self.invalidOptions(
         "\(flag) applies to client certificates, but the server doesn't request them",
         "add \(settings.flag("trusted-ca-file")), or remove \(flag)")
@@ -29,7 +29,7 @@ struct TLSMaterial: Sendable {
 
     var configuration = TLSConfiguration.server(chain: chain, key: key, verifiesClients: settings.verifiesClients)
     configuration.applicationProtocols = ServerTLS.applicationProtocols
-    self.configuration = try Self.complete(configuration, settings, certificateFile, keyFile).configuration
+    self.configuration = try Self.makeContext(configuration, settings, certificateFile, keyFile).configuration
 
     if settings.ports == .peers {
       var configuration = TLSConfiguration.client()
@@ -42,14 +42,14 @@ struct TLSMaterial: Sendable {
       configuration.certificateChain = clientChain.map { .certificate($0) }
       configuration.privateKey = .privateKey(clientKey)
       let files = settings.clientPair ?? (certificateFile: certificateFile, keyFile: keyFile)
-      clientContext = try Self.complete(configuration, settings, files.certificateFile, files.keyFile).context
+      clientContext = try Self.makeContext(configuration, settings, files.certificateFile, files.keyFile).context
     } else {
       clientContext = nil
     }
   }
 
   /// Adds the settings that servers and clients share, and makes a context, which checks that the key matches.
-  private static func complete(
+  private static func makeContext(
     _ configuration: TLSConfiguration, _ settings: TLSSettings, _ certificateFile: String, _ keyFile: String
   ) throws(EtcdError) -> (configuration: TLSConfiguration, context: NIOSSLContext) {
     var configuration = configuration

@@ -48,13 +48,13 @@ public struct TLSSettings: Sendable {
   func flag(_ name: String) -> String { (ports == .clients ? "--" : "--peer-") + name }
 
   /// The name of a flag about clients, such as `--client-crl-file` or `--peer-crl-file`.
-  func flagOfClients(_ name: String) -> String { (ports == .clients ? "--client-" : "--peer-") + name }
+  func clientFlag(_ name: String) -> String { (ports == .clients ? "--client-" : "--peer-") + name }
 
   /// A flag that was set and has no effect without client certificates.
-  var flagOnClientCertificates: String? {
-    if !allowedHostnames.isEmpty { return flagOfClients("cert-allowed-hostname") }
-    if !allowedCommonNames.isEmpty { return flagOfClients("cert-allowed-cn") }
-    return revocationFile == nil ? nil : flagOfClients("crl-file")
+  var flagRequiringClientCertificates: String? {
+    if !allowedHostnames.isEmpty { return clientFlag("cert-allowed-hostname") }
+    if !allowedCommonNames.isEmpty { return clientFlag("cert-allowed-cn") }
+    return revocationFile == nil ? nil : clientFlag("crl-file")
   }
 
   /// How messages refer to the other end of a connection.

@@ -6,7 +6,7 @@ import Keyspace
 // The checks that read the members' data. They are expensive, so they run once, at the end of a sampling window.
 extension Examiner {
   /// Larger databases aren't hashed, because a member has to read its whole database for that.
-  static let hashedBytesMax: Int64 = 512 << 20
+  static let scannedBytesMax: Int64 = 512 << 20
   static let hashTimeout = Duration.seconds(30)
   /// Hashing and replaying the history are retried, because a compaction can invalidate an attempt.
   private static let hashAttempts = 6
@@ -47,7 +47,7 @@ extension Examiner {
     if voters.count > 1 {
       window.hashes = await attempt(.hashes) {
         try await CommandTimeout.$current.withValue(Self.hashTimeout) {
-          try await hashes(of: voters, bytesMax: Self.hashedBytesMax)
+          try await hashes(of: voters, bytesMax: Self.scannedBytesMax)
         }
       }
     } else if observation.voters?.count != 1 {
@@ -69,7 +69,7 @@ extension Examiner {
 
   static func omissionReason(for error: any Error) -> String {
     if Task.isCancelled { return "the check ran out of time; specify a longer duration, such as `health 30s`" }
-    if let error = error as? EtcdError { return error.shortReason }
+    if let error = error as? EtcdError { return error.checkFailureReason }
     return "\(error)"
   }
 

@@ -3,15 +3,15 @@ import Keyspace
 
 extension Examiner {
   /// How many revisions back the keys are counted. A mass deletion may be one request, or one request per key.
-  private static let countDistances: [Int64] = [1, 10, 100, 1000, 10_000]
+  private static let lookbackRevisions: [Int64] = [1, 10, 100, 1000, 10_000]
 
   /// The number of keys now and at some recent revisions, newest first. Empty if the keys can't be counted, or if that
   /// would be expensive.
   func keyCounts(at probe: Probe) async -> [SamplingWindow.KeyCount] {
     guard let current = probe.successfulRead?.revision, probe.successfulRead?.wasDenied == false,
-      let compacted = probe.number(.compactedRevision), let size = probe.sizeInUse, size <= Self.hashedBytesMax
+      let compacted = probe.number(.compactedRevision), let size = probe.sizeInUse, size <= Self.scannedBytesMax
     else { return [] }
-    let earlier = Self.countDistances.map { max(current - $0, compacted, 1) }
+    let earlier = Self.lookbackRevisions.map { max(current - $0, compacted, 1) }
     var counts: [SamplingWindow.KeyCount] = []
     for revision in Set([current] + earlier).sorted(by: >) {
       let request = RangeRequest(.all) {

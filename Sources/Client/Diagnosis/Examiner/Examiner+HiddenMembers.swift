@@ -4,14 +4,14 @@ import Keyspace
 // Collects evidence about members that this client can't reach, for example because it uses a forwarded port.
 extension Examiner {
   private static let trafficPollInterval = Duration.milliseconds(120)
-  /// The time allowed even after the deadline, because the leader's next metrics page shows every running member.
+  /// The leader is polled for this long even after the deadline, because its metrics show every running member.
   private static let pollingTimeMin = Duration.seconds(1)
   private static let pollingTimeMax = MetricsPage.heartbeatWindow + .seconds(1)
   private static let failedPollsMax = 3
 
   /// Runs `discover`, whose connection attempts may take seconds to time out. Meanwhile, polls the metrics for traffic
   /// from the other members, and tries their ports.
-  func overlappingWaits(after given: [Probe], with discover: () async -> Observation) async -> Observation {
+  func checkingPeers(of given: [Probe], during discover: () async -> Observation) async -> Observation {
     var early = Observation(given: given)
     early.addOtherMetrics(given.compactMap { $0.firstMetricsAttempt?.value })
     let traffic = Task { [early] in await pollingTraffic(in: early).traffic }
@@ -19,7 +19,7 @@ extension Examiner {
     var observation = await discover()
     traffic.cancel()
     silentURLs.cancel()
-    // The cancelled tasks return what they have so far. Await them only if needed, since a metrics request runs on.
+    // Await the partial results only if a member is absent, because cancellation doesn't end a metrics request.
     if observation.absentMembers.isEmpty { return observation }
     observation.traffic = await traffic.value
     observation.silentURLs = await silentURLs.value

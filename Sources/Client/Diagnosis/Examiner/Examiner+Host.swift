@@ -7,7 +7,7 @@ extension Examiner {
 
   func inspectHost(in observation: inout Observation) async {
     guard let host, let installation = host.installation else { return }
-    let hasSeenOtherCluster = !observation.servers.isEmpty  // Servers are surveyed only in that case.
+    let hasSeenOtherCluster = !observation.servers.isEmpty  // `servers` stays empty if there is just one cluster.
     if hasSeenOtherCluster { observation.configuredMembers = host.otherMembers() }
     let probe = observation.localProbe
     let condition = probe.map(observation.condition) ?? .down
@@ -17,11 +17,11 @@ extension Examiner {
     // A lone member may have left its cluster and started a new one.
     let mayHaveSplitOff = observation.members.count == 1 || hasSeenOtherCluster
     guard condition != .serving || mayHaveSplitOff || mayKeepRestarting else { return }
-    let mayBeListening = probe?.mayRespondLater == true || probe?.isInaccessible == true
+    let mayBeListening = probe?.seemsFrozen == true || probe?.isInaccessible == true
     let isStopped = !condition.isResponding && condition != .foreign && !mayBeListening
     let deadline = ContinuousClock.now + Self.hostTimeout
     let runLocally: HostInspection.Runner = { command in
-      let output = await Self.inspect(until: deadline) {
+      let output = await Self.runOnThread(until: deadline) {
         String(decoding: LogSource.output(of: command, until: deadline), as: UTF8.self)
       }
       return output ?? ""

@@ -5,7 +5,7 @@ import Keyspace
 // A sample of the cluster's leases, and of the locks that they hold or wait for.
 extension Examiner {
   private static let leasesSampled = 20
-  /// Leases' keys aren't listed in a larger keyspace: one lease may have every key, and etcd can't paginate that list.
+  /// The lock check is skipped above this many keys, because it lists each lease's keys, which etcd can't paginate.
   private static let listedKeysMax: Int64 = 100_000
   private static let locksChecked = 3
   private static let lockKeysMax: Int64 = 1000

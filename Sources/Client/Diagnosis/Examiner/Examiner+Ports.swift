@@ -45,7 +45,7 @@ extension Examiner {
     }
     // Retry the ports that `silentPorts(of:)` gave up on only if this check waits longer.
     let knownSilentURLs = timeout <= Self.earlyCheckTimeout ? observation.silentURLs : []
-    return await check(ports, within: timeout, except: knownSilentURLs)
+    return await check(ports, within: timeout, skipping: knownSilentURLs)
   }
 
   /// The member's first peer URL; nil for a single member without TLS, which has no peers or certificate to check.
@@ -73,7 +73,7 @@ extension Examiner {
     return await check(ports, within: timeout)
   }
 
-  private func check(_ ports: [MemberPort], within timeout: Duration, except silentURLs: [String] = []) async
+  private func check(_ ports: [MemberPort], within timeout: Duration, skipping silentURLs: [String] = []) async
     -> [MemberPort]
   {
     guard let remote else { return [] }

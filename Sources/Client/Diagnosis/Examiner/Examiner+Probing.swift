@@ -32,7 +32,7 @@ extension Examiner {
       probe.status = status
       probe.header = status.header
     case .failure(let error):
-      // A partitioned member times out while it waits to apply the login, and reports that as an invalid token.
+      // Treat a late "invalid token" as a timeout: a partitioned member sends it after waiting to apply the login.
       let hasTimedOut = error.code == .unauthenticated && .now - start > .seconds(2 * Limits.longestWait)
       probe.failure = hasTimedOut ? .timeout : error
       if case .otherCluster(let id) = error.connectionProblem { probe.header = .with { $0.clusterID = id } }
@@ -43,7 +43,7 @@ extension Examiner {
     if probe.isLearner { return probe }
     let shouldRead = depth != .statusOnly && !probe.lacksLeader
     // Write to embedded nodes only when sampling: a write advances the Raft index, and they have no disk to hang.
-    let isSampling = timeLimit != nil
+    let isSampling = timeLimit != nil  // `sample(for:)` sets a time limit, and `examine()` doesn't.
     let shouldWrite = shouldRead && depth != .readOnly && (remote != nil || isSampling)
     let needsHeader = probe.header == nil && !probe.isGiven
     async let list = needsHeader ? memberList(at: endpoint) : nil

@@ -19,7 +19,7 @@ extension Examiner {
     let entries = await askAll(observation.reached) { probe -> (UInt64, MemberProcess)? in
       guard let id = probe.id, !probe.isEtch else { return nil }
       async let commandLine = remote.commandLine(ofMember: id, at: probe.endpoint, within: Self.inspectionTimeout)
-      let localProcess = await Self.inspect(until: .now + Self.inspectionTimeout) { () -> MemberProcess? in
+      let localProcess = await Self.runOnThread(until: .now + Self.inspectionTimeout) { () -> MemberProcess? in
         guard let startTime = probe.startTime,
           let directory = ProcessDirectory.member(id, inCluster: observation.clusterID, startTime: startTime)
         else { return nil }
@@ -41,8 +41,8 @@ extension Examiner {
     let logs = processes.mapValues(\.logs).filter { !$0.value.isEmpty }
     if logs.isEmpty { return [:] }
     let end = min(deadline, .now + Self.inspectionTimeout)
-    let warnings = await Self.inspect(until: end) {
-      // Stop journalctl slightly early, because `inspect` abandons this thread at `end`.
+    let warnings = await Self.runOnThread(until: end) {
+      // Stop journalctl slightly early, because `runOnThread` abandons this thread at `end`.
       logs.mapValues { sources in
         sources.flatMap { $0.warnings(since: .now - Limits.recentLog, until: end - .milliseconds(200)) }
           .sorted { $0.time < $1.time }
@@ -52,7 +52,7 @@ extension Examiner {
   }
 
   /// Runs `read` on a thread that is abandoned at the deadline, because a hung disk can block a system call forever.
-  static func inspect<Value: Sendable>(
+  static func runOnThread<Value: Sendable>(
     until deadline: ContinuousClock.Instant, _ read: @escaping @Sendable () -> Value?
   ) async -> Value? {
     let results = AsyncStream<Value> { continuation in

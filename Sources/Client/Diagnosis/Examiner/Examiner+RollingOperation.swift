@@ -9,7 +9,7 @@ extension Examiner {
 
   /// Adds the voters' hashes within the limits of `health`, so that an urgent restart isn't delayed for long.
   package func comparingDataBeforeRestart(in observation: Observation) async -> Observation {
-    await comparingData(in: observation, bytesMax: Self.hashedBytesMax, timeout: Self.hashTimeout)
+    await comparingData(in: observation, bytesMax: Self.scannedBytesMax, timeout: Self.hashTimeout)
   }
 
   private func comparingData(in observation: Observation, bytesMax: Int64, timeout: Duration) async -> Observation {

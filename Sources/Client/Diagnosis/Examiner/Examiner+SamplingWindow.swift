@@ -45,7 +45,7 @@ extension Examiner {
     let first = await limited(to: timeout, until: deadline).awaitingSlowPages(until: halfway).observe(.preliminary)
     var observation = first
     let hasNoResponse = first.reached.isEmpty && first.probesWithMetrics.isEmpty
-    if hasNoResponse, !first.probes.contains(where: \.mayRespondLater) {  // There is nothing to sample.
+    if hasNoResponse, !first.probes.contains(where: \.seemsFrozen) {  // Give up, unless a frozen server may recover.
       add(await checkPorts(of: first, within: timeout), to: &observation)
       await inspectHost(in: &observation)
       return observation
@@ -136,7 +136,7 @@ extension SamplingWindow {
   fileprivate init(startingWith observation: Observation, duration: Duration) {
     self.init(seconds: 0, isBrief: duration < .seconds(1))
     initialProbes = observation.probes.filter { observation.isFromExpectedMember($0) || $0.metrics != nil }
-    initiallyDown = Set(observation.probes(.down).filter { !$0.mayRespondLater }.compactMap(\.member?.id))
+    initiallyDown = Set(observation.probes(.down).filter { !$0.seemsFrozen }.compactMap(\.member?.id))
     recordLeaders(from: observation.reached.compactMap(\.status))
   }
 }

@@ -27,7 +27,7 @@ package struct Examiner: Sendable {
   private static let settlingTime = Duration.milliseconds(2500)
   static let settlingPollInterval = Duration.milliseconds(300)
   /// How long metrics requests are delayed on a slow link, so that their large pages don't hold up other responses.
-  private static let headStartOnSlowLink = Duration.milliseconds(400)
+  private static let metricsDelayOnSlowLink = Duration.milliseconds(400)
   /// A request gets this much time even after the deadline.
   private static let timeoutMin = Duration.milliseconds(200)
 
@@ -39,7 +39,7 @@ package struct Examiner: Sendable {
   package var addedNames: [UInt64: String] = [:]
   /// True if the endpoint is just one machine's member, so that its failure says nothing about the others.
   package var knowsOnlyOneMember = false
-  /// True if a prompt examines a remote cluster, whose endpoints it may have learned instead of being given them.
+  /// True in an interactive session with a remote cluster, which may use endpoints that the user didn't specify.
   package var isAtPrompt = false
   package var host: LocalHost?
   private(set) var timeLimit: (perRequest: Duration, deadline: ContinuousClock.Instant)?
@@ -81,7 +81,7 @@ package struct Examiner: Sendable {
   package func examine() async -> Observation {
     let deadline = ContinuousClock.now + Self.settlingTime
     var observation = await observe()
-    // A leadership transfer between two responses looks like two leaders.
+    // Confirm an apparent split, because a leadership transfer between two responses looks like two leaders.
     if observation.separateClusters.count > 1 { observation = await observe() }
     while observation.mayBeSettling, .now < deadline {
       guard (try? await Task.sleep(for: Self.settlingPollInterval)) != nil else { break }
@@ -112,7 +112,7 @@ package struct Examiner: Sendable {
     let timeout = Self.timeoutMin + (lastResponseTime - start) * 2
     var observation = await limited(to: timeout, until: .now + timeout)
       .discoverCluster(from: given, .statusOnly, reusing: [], readsMetrics: false)
-    let isAnyInReach = observation.canReachAdvertisedURLs || observation.probes.contains(where: \.mayRespondLater)
+    let isAnyInReach = observation.canReachAdvertisedURLs || observation.probes.contains(where: \.seemsFrozen)
     if isAnyInReach, !observation.absentMembers.isEmpty { return await examiner.observe(.statusOnly) }
     await examiner.addMetrics(to: &observation)
     return observation
@@ -132,7 +132,7 @@ package struct Examiner: Sendable {
     let unreachable = earlier?.probes(.unreachable, .unknown) ?? []
     let discover = { await discoverCluster(from: given, depth, reusing: unreachable, readsMetrics: readsMetrics) }
     let isFirstRemoteCheck = remote != nil && earlier == nil && [.full, .preliminary].contains(depth)
-    var observation = await isFirstRemoteCheck ? overlappingWaits(after: given, with: discover) : discover()
+    var observation = await isFirstRemoteCheck ? checkingPeers(of: given, during: discover) : discover()
     if let earlier, !readsMetrics, earlier.probes.map(\.summary) == observation.probes.map(\.summary) {
       for (index, probe) in earlier.probes.enumerated() { observation.probes[index].metrics = probe.metrics }
       observation.otherMetrics = earlier.otherMetrics
@@ -143,7 +143,7 @@ package struct Examiner: Sendable {
       await addPeerTraffic(to: &observation, after: readsMetrics ? earlier : nil)
       if depth != .preliminary { await tryAdvertisedURLs(in: &observation) }
     }
-    return await completed(observation, depth)
+    return await finalizing(observation, depth)
   }
 
   /// Probes all members of an earlier observation in parallel.
@@ -151,7 +151,7 @@ package struct Examiner: Sendable {
   /// - Parameter responsiveEndpoints: the endpoints that responded after `earlier`. An endpoint that responded
   ///   neither then nor in `earlier` isn't probed again.
   func refresh(_ earlier: Observation, responsiveEndpoints: Set<String>) async -> Observation {
-    let metricsDelay = earlier.hasSlowDownload ? Self.headStartOnSlowLink : .zero
+    let metricsDelay = earlier.hasSlowDownload ? Self.metricsDelayOnSlowLink : .zero
     let probes = await askAll(earlier.probes) { old in
       let hasResponded = old.header != nil || old.metrics != nil || responsiveEndpoints.contains(old.endpoint)
       guard hasResponded, old.wasContacted else { return old }
@@ -164,7 +164,7 @@ package struct Examiner: Sendable {
     await addMetrics(to: &observation)
     await addPeerTraffic(to: &observation, after: earlier)
     await tryAdvertisedURLs(in: &observation)
-    return await completed(observation, .full)
+    return await finalizing(observation, .full)
   }
 
   private var givenEndpoints: [String] { remote?.givenEndpoints ?? etcd.endpoints }
@@ -203,7 +203,7 @@ package struct Examiner: Sendable {
 
   /// The cluster that the prompt was connected to, if no given endpoint leads to it any more.
   private func rememberedCluster(unlessListedBy given: [Probe]) -> KnownCluster? {
-    guard let cluster = remote?.roster?.cluster, !given.contains(where: cluster.isListed(by:)) else { return nil }
+    guard let cluster = remote?.roster?.cluster, !given.contains(where: cluster.recognizes(_:)) else { return nil }
     return cluster
   }
 
@@ -213,7 +213,7 @@ package struct Examiner: Sendable {
   }
 
   /// Rechecks apparent differences between members, and adds the alarms and the state that this process holds.
-  private func completed(_ observation: Observation, _ depth: Depth) async -> Observation {
+  private func finalizing(_ observation: Observation, _ depth: Depth) async -> Observation {
     var observation = observation
     if depth != .preliminary, hasTimeLeft { await compareRevisions(in: &observation) }
     if depth == .full, hasTimeLeft { await compareIndexes(in: &observation) }
@@ -274,7 +274,7 @@ package struct Examiner: Sendable {
 }
 
 extension Observation {
-  /// Picks the cluster that most endpoints should belong to, and matches the endpoints with its members.
+  /// Picks the cluster that accounts for the most endpoints, and matches the endpoints with its members.
   init(given probes: [Probe]) {
     func rank(_ probe: Probe) -> (endpoints: Int, reads: Int, members: Int) {
       let endpoints = probes.count { other in

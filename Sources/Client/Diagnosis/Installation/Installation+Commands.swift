@@ -8,13 +8,13 @@ extension Installation {
   private static let controlPlaneManifests = "kube-{apiserver,controller-manager,scheduler}.yaml"
 
   package var stopCommands: [SuggestedCommand] {
-    if let manifests { return manifests.stop(manifests.etcd) }
+    if let manifests { return manifests.stop(manifests.etcdFile) }
     return systemctl("stop")
   }
 
   /// The commands that start the member. They don't wait, because a member becomes ready only when it has quorum.
   package var startCommands: [SuggestedCommand] {
-    if let manifests { return manifests.start(manifests.etcd) }
+    if let manifests { return manifests.start(manifests.etcdFile) }
     return systemctl("start --no-block")
   }
 
@@ -26,7 +26,7 @@ extension Installation {
   /// The commands that stop the member, and the Kubernetes components that cache its data.
   package var stopCommandsForRestore: [SuggestedCommand] {
     guard servesKubernetes, let manifests else { return stopCommands }
-    return manifests.stop("{\(manifests.etcd),\(syntax: Self.controlPlaneManifests)}")
+    return manifests.stop("{\(manifests.etcdFile),\(syntax: Self.controlPlaneManifests)}")
   }
 
   package var startControlPlaneCommands: [SuggestedCommand] {
@@ -84,18 +84,18 @@ extension Installation {
 
 /// Stops and starts static pods by moving their manifests out of and into the directory that the kubelet watches.
 private struct Manifests {
-  let etcd: SuggestedCommand  // The file name, such as `etcd.yaml`, as a fragment of a command.
+  let etcdFile: SuggestedCommand  // The file name, such as `etcd.yaml`, as a fragment of a command.
   private let running: String  // Such as `/etc/kubernetes/manifests`.
   private let stopped: String  // Such as `/etc/kubernetes/stopped`.
 
   init(ofEtcd path: String) {
     let components = path.split(separator: "/", omittingEmptySubsequences: false)
-    etcd = "\(components.last ?? "")"
+    etcdFile = "\(components.last ?? "")"
     running = components.dropLast().joined(separator: "/")
     stopped = (components.dropLast(2) + [Installation.stoppedManifestsDirectory[...]]).joined(separator: "/")
   }
 
-  /// With the final slash, `mv` fails instead of renaming the file if the directory is missing.
+  /// The destination ends with a slash, so that `mv` fails instead of renaming the file if the directory is missing.
   func stop(_ files: SuggestedCommand) -> [SuggestedCommand] {
     [.asRoot("mkdir -p \(stopped)"), .asRoot("mv \(running)/\(files) \(stopped)/")]
   }

@@ -11,13 +11,13 @@ package struct LocalHost: Sendable {
   package var otherMembers: @Sendable () -> [InitialMember] = { [] }
   /// Returns the client URLs that the other members probably use.
   package var otherMemberURLs: @Sendable () -> [String] = { [] }
-  /// The errors of the guessed URLs, which are tried if the host's member fails. A healthy member may listen elsewhere.
+  /// The error from each of ``otherMemberURLs`` that failed. Those URLs are tried if the host's member doesn't respond.
   package var failedGuesses: [String: EtcdError] = [:]
-  /// True if the host's member has failed to respond, and is the only member in its database.
+  /// True if the host's member has failed to respond, and its database lists no other member.
   package var storesOneMember = false
   /// True if etch uses another member, because the host's own has failed to respond.
   package var isBypassed = false
-  /// Runs a program, and returns its output and errors. Nil for the machine that etch runs on.
+  /// Runs a program, and returns its output and errors. Nil if the host is the machine that etch runs on.
   package var runOverSSH: (@Sendable ([String]) async -> String)?
   package var clientCertificateFile: String?
   /// The expired certificate that the host's own clients use, if etch had to connect with a different one.

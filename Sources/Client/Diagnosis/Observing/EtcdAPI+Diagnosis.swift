@@ -25,7 +25,7 @@ extension AlarmMember {
     } else {
       return nil
     }
-    if let id = UInt64(text.filter(\.isNumber)) { memberID = id }
+    if let id = UInt64(text.filter(\.isNumber)) { memberID = id }  // The ID is the only number in the text.
   }
 }
 
@@ -36,7 +36,7 @@ extension EtcdError {
   /// True if permission was denied. This matches the message, because etcd doesn't always use gRPC's code for that.
   package var isDenial: Bool { message.contains("permission denied") || message.contains("user name is empty") }
 
-  var shortReason: String { isDenial ? "this check requires the root role" : reason }
+  var checkFailureReason: String { isDenial ? "this check requires the root role" : reason }
 
   /// True if etcd responded, but won't serve this client.
   package var isRefusedAccess: Bool {

@@ -99,10 +99,10 @@ struct LogEntry: Sendable {
     } else if let line = fields[.journalLine] {
       self = LogEntry(line)
       attemptID = fields[.describedAttemptID] ?? fields[.ownAttemptID]
-      // systemd's lines name the attempt that they describe, or only the unit if it has not run since boot.
-      let describesUnit = fields[.describedUnit] != nil && fields[.unitFile] == nil  // Excludes syntax complaints.
+      // Recognize systemd's own lines by `INVOCATION_ID`, or by `UNIT` if the unit has not run since boot.
+      let describesUnit = fields[.describedUnit] != nil && fields[.unitFile] == nil  // Not a unit file warning.
       isFromSystemd = fields[.describedAttemptID] != nil || describesUnit
-      // Under systemd, etcd 3.4 leaves the time and the level to the journal.
+      // Fall back on the journal's time and level, because etcd 3.4 omits its own under systemd.
       guard time == nil, let priority = Int32(fields[.priority] ?? "") else { return }
       time = Double(fields[.microseconds] ?? "").map { Date(timeIntervalSince1970: $0 / 1e6) }
       if priority <= LOG_WARNING { level = priority <= LOG_CRIT ? .fatal : .warning }

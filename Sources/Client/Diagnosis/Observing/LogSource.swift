@@ -39,7 +39,7 @@ enum LogSource {
   func warnings(since start: Date, until deadline: ContinuousClock.Instant) -> [LoggedWarning] {
     let bytes =
       switch self {
-      case .file(let path): Self.end(ofFile: path)
+      case .file(let path): Self.tail(ofFile: path)
       case .journal(let id): Self.output(of: Self.journalCommand(forProcess: id, since: start), until: deadline)
       }
     let all = MemberLog(String(decoding: bytes, as: UTF8.self)).warnings(since: start)
@@ -55,7 +55,7 @@ enum LogSource {
     return Int(status.st_size)
   }
 
-  private static func end(ofFile path: String) -> [UInt8] {
+  private static func tail(ofFile path: String) -> [UInt8] {
     guard let size = size(ofRegularFile: path) else { return [] }
     let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
     guard file >= 0 else { return [] }
@@ -72,7 +72,7 @@ enum LogSource {
     ]
   }
 
-  /// Runs a program that only reads, and so can be killed at the deadline.
+  /// Runs a program and returns its output. The program is killed at the deadline, so it must not modify anything.
   static func output(of command: [String], until deadline: ContinuousClock.Instant) -> [UInt8] {
     var ends: [Int32] = [-1, -1]
     guard pipe(&ends) == 0 else { return [] }

@@ -19,7 +19,7 @@ extension MemberStorage {
     let logs = files.filter(\.isWAL)
     // Report a deletion only if all open files of a kind are deleted, because a replaced file stays open for a moment.
     deletedPaths = [databases, logs].filter { $0.allSatisfy(\.isDeleted) }.compactMap(\.first?.path)
-    let candidates = databases + files.filter(\.hasLeftContainer)  // A file moved out of a container loses its path.
+    let candidates = databases + files.filter(\.hasLeftContainer)  // These have no path, so any may be the database.
     func mayHaveOpenDatabase(in directory: String) -> Bool {
       if candidates.isEmpty { return true }  // Without evidence, assume that nothing was replaced.
       return candidates.contains { isSameFile($0.link, "\(directory)/member/snap/db") }
@@ -29,7 +29,7 @@ extension MemberStorage {
     } else if let directory = configuredDirectory, access("\(directory)/member/snap/db", F_OK) == 0,
       !mayHaveOpenDatabase(in: directory)
     {
-      // If the host's directory was replaced, a container still sees the old one, so the first check misses it.
+      // Check the host's path too, because a process in a container still sees the old directory after it is replaced.
       replacedDirectory = directory
     }
     freeForDatabase = databases.first?.freeBytes

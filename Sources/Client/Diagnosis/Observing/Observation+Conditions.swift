@@ -29,7 +29,7 @@ extension Observation {
   package func condition(of probe: Probe) -> Condition {
     if isFromExpectedMember(probe) { return condition(ofResponding: probe) }
     if isForeign(probe) { return condition(ofForeign: probe) }
-    if probe.member?.name == "" { return .unstarted }
+    if probe.member?.name == "" { return .unstarted }  // A member has no name until its first start.
     if probe.failure?.isRefusedAccess == true {
       // A healthy learner refuses most requests, so judge it by its metrics.
       guard probe.isLearner, probe.metrics != nil else { return .refusing }
@@ -49,7 +49,7 @@ extension Observation {
 
   private func condition(ofForeign probe: Probe) -> Condition {
     if probe.isGiven { return .foreign }
-    // From this machine, an advertised `localhost` or private address may lead to an unrelated cluster.
+    // Trust the peers first, because an advertised `localhost` or private address may lead elsewhere from this machine.
     if isHeardByPeers(probe.member) == true { return .unreachable }
     return canReachAdvertisedURLs ? .foreign : .unknown
   }
@@ -57,7 +57,7 @@ extension Observation {
   private func condition(ofUnresponsive probe: Probe) -> Condition {
     // This client's own downloads may explain the silence, unless the peers' metrics also show the member as silent.
     if mayBeDelayedByMetrics(probe), isHeardByPeers(probe.member) != false { return .unknown }
-    if probe.isGiven || probe.mayRespondLater { return .down }  // The user's own endpoint failed, or the server hangs.
+    if probe.isGiven || probe.seemsFrozen { return .down }  // The user's own endpoint failed, or the server hangs.
     if host?.isBypassed == true, isOfLocalMember(probe) { return .down }  // It has already failed on its own host.
     if let isHeard = isHeardByPeers(probe.member) {
       if isHeard { return .unreachable }

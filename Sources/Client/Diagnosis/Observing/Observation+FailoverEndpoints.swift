@@ -1,9 +1,9 @@
 import EtcdClient
 
 extension KnownCluster {
-  func isListed(by probe: Probe) -> Bool {
+  func recognizes(_ probe: Probe) -> Bool {
     guard let header = probe.header else { return false }
-    return isListed(probe.members, by: header)
+    return recognizes(probe.members, from: header)
   }
 }
 
@@ -23,7 +23,7 @@ extension Observation {
 
   /// The given endpoints that now lead to a different cluster. Empty unless the known cluster responds elsewhere.
   package func endpointsOutside(of cluster: KnownCluster) -> Set<String> {
-    let foreignProbes = probes.filter { $0.isGiven && !$0.members.isEmpty && !cluster.isListed(by: $0) }
+    let foreignProbes = probes.filter { $0.isGiven && !$0.members.isEmpty && !cluster.recognizes($0) }
     let endpoints = Set(foreignProbes.map(\.endpoint))
     guard clusterID == cluster.id, reached.contains(where: { !endpoints.contains($0.endpoint) }) else { return [] }
     return endpoints

@@ -26,6 +26,7 @@ extension Observation {
   /// The closed links, and those that could be the reason why a follower is missing heartbeats.
   var brokenLinks: Set<Link> {
     let followers = Set(followersMissingHeartbeats.compactMap(\.id))
+    // Suspect each link from such a follower to another one, or to a member that could not be checked.
     let possibleEnds = followers.union(probes(.unreachable, .unknown).compactMap(\.member?.id))
     let suspected = links.filter { $0.isSubset(of: possibleEnds) && !$0.isDisjoint(with: followers) }
     return Set(closedLinks + suspected)
@@ -56,7 +57,7 @@ extension Observation {
     return followersCountingHeartbeats.filter { probe in
       guard let metrics = probe.metrics, let growth = window.growth(of: probe) else { return false }
       let peers = senders.filter { $0 != probe.id && metrics.isConnected(to: $0) }
-      return growth.missesHeartbeats(ofOneOf: peers)
+      return growth.missesHeartbeats(from: peers)
     }
   }
 
@@ -77,7 +78,7 @@ extension MetricsPage {
   static let heartbeatPeriod = 5.0 / 3
   /// The seconds by which a page may be older than the time at which it was received.
   static let timingMargin = 0.15
-  /// Pages must be this far apart to include three heartbeats. With two, a silent peer looks like a late one.
+  /// Two pages this far apart span three heartbeats, which is enough to tell a silent peer from a late one.
   static let heartbeatWindow = Duration.seconds(3 * heartbeatPeriod + timingMargin) + .milliseconds(10)
   /// Stream heartbeats carry no sender, so etcd counts all their bytes under this ID.
   static let heartbeatSender: UInt64 = 0
@@ -90,7 +91,7 @@ extension MetricsPage {
   func isConnected(to peer: UInt64) -> Bool { connectedPeers.contains(peer) }
 
   /// True if this page, which holds the counters' growth, shows fewer heartbeats than `peers` should have sent.
-  fileprivate func missesHeartbeats(ofOneOf peers: [UInt64]) -> Bool {
+  fileprivate func missesHeartbeats(from peers: [UInt64]) -> Bool {
     let periods = ((seconds - Self.timingMargin) / Self.heartbeatPeriod).rounded(.down)
     let expectedPerPeer = Self.streamsPerPeer * periods
     guard periods >= 2, peers.count > 1, let size = heartbeatSize(peers: peers, count: expectedPerPeer) else {

@@ -16,12 +16,12 @@ extension Observation {
   func mayBeDelayedByMetrics(_ probe: Probe) -> Bool {
     guard let failure = probe.failure, hasAbandonedDownload else { return false }
     // A given endpoint gets its first request before any download starts, so a download can't explain that silence.
-    if probe.isGiven, !hasRespondedAtFirst(probe) { return false }
+    if probe.isGiven, !hasAnsweredInitialProbe(probe) { return false }
     if wasSilentWhileOthersResponded(probe) { return false }
     return failure.isFrozenServer || failure.connectionProblem == .network
   }
 
-  private func hasRespondedAtFirst(_ probe: Probe) -> Bool {
+  private func hasAnsweredInitialProbe(_ probe: Probe) -> Bool {
     guard let window else { return false }
     return window.initialProbes.contains { $0.endpoint == probe.endpoint && $0.status != nil }
   }

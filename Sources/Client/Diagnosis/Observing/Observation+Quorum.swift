@@ -63,7 +63,7 @@ extension Observation {
     return reconnectionProblems.first { !$0.concerns(member) }?.text
   }
 
-  /// A warning if quorum without this member depends on a voter that is running, but is not known to vote.
+  /// A warning if quorum without this member depends on a running voter that may be cut off from the leader.
   package func doubt(aboutStopping member: Member) -> String? {
     guard let voters, let evidence = unverifiedVotersText else { return nil }
     let others = workingVoters.filter { $0.id != member.id }

@@ -23,7 +23,7 @@ package struct Observation: Sendable {
   var identityWatches: IdentityWatchLog?
   /// True if a member that was given by a different address also responds at its advertised URL.
   var hasReachedAdvertisedURL = false
-  /// True at a prompt, where a lost connection may only mean that a port forward ended. For scripts, it is a failure.
+  /// True in an interactive session, where a lost connection may only mean that a port forward has ended.
   var isAtPrompt = false
   /// True if the endpoint is just one machine's member, so that its failure says nothing about the others.
   var knowsOnlyOneMember = false
@@ -48,7 +48,7 @@ package struct Observation: Sendable {
   package var contents: Contents?
   var time = Date()
 
-  var isLab: Bool { labQuorum != nil }
+  var isLab: Bool { labQuorum != nil }  // A lab is a cluster that is embedded in this process.
 
   /// True if at least one advertised client URL works from this machine.
   var canReachAdvertisedURLs: Bool {

@@ -34,7 +34,7 @@ struct PeerTraffic: Sendable {
     guard let growth = page.growth(since: history[0]) else { return }
     let raftSenders = page.connectedPeers.filter { growth.sum(.bytesFromPeers, of: $0) > 0 }
     heardIDs.formUnion(raftSenders)
-    // Stream heartbeats count only at a follower. A peer that sends the leader nothing else takes no part in writes.
+    // Ignore stream heartbeats at the leader, because a peer that sends it no Raft messages takes no part in writes.
     if !page.isLeader, Self.hasHeartbeatsOfAllPeers(history, besides: raftSenders) {
       heardIDs.formUnion(page.connectedPeers)
     }
@@ -47,8 +47,8 @@ struct PeerTraffic: Sendable {
     return last.requestTime - first.time >= (isFollower ? MetricsPage.heartbeatWindow : Self.raftSilenceMax)
   }
 
-  /// True if more heartbeats arrived in some interval than all peers but one could have sent, so that all are running.
-  /// Followers exchange only stream heartbeats, which etcd counts without their sender. Rounding favors `false`.
+  /// True if all N peers must be running, because more heartbeats arrived in some interval than N - 1 peers can send.
+  /// Only the total is known, because etcd counts stream heartbeats without their sender. Rounding favors `false`.
   private static func hasHeartbeatsOfAllPeers(_ history: [MetricsPage], besides raftSenders: Set<UInt64>) -> Bool {
     guard let peers = history.last?.connectedPeers else { return false }
     let period = Duration.seconds(MetricsPage.heartbeatPeriod)
@@ -60,7 +60,7 @@ struct PeerTraffic: Sendable {
         received: page.sum(.bytesFromPeers, of: MetricsPage.heartbeatSender)
       )
     }
-    // A running peer sends as many heartbeat bytes as it is sent, so the ratio of these rates counts the running peers.
+    // Heartbeats flow equally in both directions, so the ratio of these two rates is the number of running peers.
     var sentPerPeriod = Double.infinity  // An upper bound on the bytes to one peer.
     var receivedPerPeriod = 0.0  // A lower bound on the bytes from all peers.
     for (index, end) in readings.enumerated() {
@@ -84,7 +84,7 @@ extension Observation {
   func isHeardByPeers(_ member: Member?) -> Bool? {
     let witnesses = witnesses
     guard let member else { return nil }
-    if hasResponded(indirectly: member) { return true }
+    if hasRespondedIndirectly(member) { return true }
     if witnesses.isEmpty { return nil }
     guard witnesses.contains(where: { $0.isConnected(to: member.id) }) else { return false }
     if traffic.heardIDs.contains(member.id) { return true }
@@ -92,8 +92,8 @@ extension Observation {
     return isSilenceConclusive ? false : nil
   }
 
-  /// True if a load balancer returned the member's metrics, or if the member confirmed another's read as the leader.
-  private func hasResponded(indirectly member: Member) -> Bool {
+  /// True if a load balancer returned the member's metrics, or if it is the leader that confirmed a read.
+  private func hasRespondedIndirectly(_ member: Member) -> Bool {
     witnesses.contains { $0.memberID == member.id && $0[.hasLeader] == 1 }
       || reached.contains { $0.confirmedLeaderID == member.id }
   }
@@ -101,7 +101,7 @@ extension Observation {
   /// The voters that count as working only because a follower hears from them. They may be cut off from the leader.
   var unverifiedVoters: [Member] {
     if witnesses.contains(where: \.isLeader) { return [] }
-    return workingVoters.filter { condition(of: $0) == .unreachable && !hasResponded(indirectly: $0) }
+    return workingVoters.filter { condition(of: $0) == .unreachable && !hasRespondedIndirectly($0) }
   }
 
   var unverifiedVotersText: String? {

@@ -54,7 +54,7 @@ package struct Probe: Sendable {
   /// True if the write was neither completed nor rejected.
   var isWriteUnanswered: Bool { write?.error?.isUnavailableOrTimeout == true }
   /// True if the probe failed only because the server took too long.
-  var mayRespondLater: Bool { failure?.isFrozenServer == true }
+  var seemsFrozen: Bool { failure?.isFrozenServer == true }
 
   /// True if a server listens at this address, but this client can't or won't talk to it.
   var isInaccessible: Bool {
@@ -110,7 +110,7 @@ package struct Probe: Sendable {
     guard let startTime, let earlierStartTime = earlier.startTime else { return nil }
     // A process that calls exec keeps its start time, but resets its counters.
     if let reads = metrics?[.ranges], let earlierReads = earlier.metrics?[.ranges], reads < earlierReads { return true }
-    // Ignore a shift of exactly one second: a clock adjustment moves the boot time, and so the start time, by that.
+    // Ignore a shift of exactly one second: adjusting the clock can move the reported start time by that much.
     let shift = abs(startTime - earlierStartTime)
     let roundingError = 0.005
     let isClockAdjustment = abs(shift - 1) <= roundingError

@@ -2,7 +2,7 @@ import GoText
 import Platform
 
 extension ProcessDirectory {
-  /// etcd derives its start time from a boot time in whole seconds.
+  /// Start times may differ by this many seconds, because etcd derives its own from a boot time in whole seconds.
   private static let startTimeTolerance = 1.1
 
   /// Finds the process of a member on this machine. Returns nil if there is none, or if this user may not inspect it.
@@ -30,7 +30,7 @@ extension ProcessDirectory {
     // The directory may have been moved or replaced, so compare paths. Relative ones need the same working directory.
     guard configured.path == directory, directory.hasPrefix("/") || isSameFile("\(path)/cwd", ".") else { return false }
     if let name, setting("name") == name { return true }
-    return access(configured.link, F_OK) != 0  // The process's directory is gone.
+    return access(configured.link, F_OK) != 0  // Otherwise, match only if the process has lost its directory.
   }
 
   /// The directory in etcd's flags or environment, and a path that leads to it from outside any container.

@@ -27,7 +27,7 @@ struct RequestFailures {
 
   var areMaintenance: Bool { Self.maintenanceMethods.contains(method) }
 
-  /// True for reads that were denied, as unprivileged health checks are. A request without a user gets InvalidArgument.
+  /// True for denied reads, such as unprivileged health checks. etcd denies anonymous requests with InvalidArgument.
   var areDeniedReads: Bool { method == "Range" && ["PermissionDenied", "InvalidArgument"].contains(code) }
 
   /// True for reads that the client stopped waiting for, as health checks do while a starting member lacks quorum.
@@ -57,7 +57,7 @@ extension Observation {
     guard let growth = window?.growth(of: probe) else { return [] }
     let ownLatencies = probes.filter { $0.id == probe.id }.compactMap(latencies(at:))
     let sampledReads = Double(ownLatencies.map(\.read.count).reduce(0, +))
-    // Double the count to allow for this client's probes, which also read, but less often than the sampling does.
+    // This client also reads when it probes, though less often than when it samples, so doubling gives an upper bound.
     let ownReadsMax = 2 * (sampledReads + 1)
     return RequestFailures.all(in: growth).compactMap { failures in
       guard failures.method == "Range" else { return failures }

@@ -11,8 +11,8 @@ package struct DefragmentationPlan: Sendable {
 
   /// The members to defragment, in order, with the leader last.
   package let members: [Member]
-  /// Members with a small file and no free pages, as after an interrupted run. etcd's count of free pages can be out of
-  /// date, so they are skipped only if they turn out to be as small as a freshly defragmented member.
+  /// Members with a small file and few free pages, as after an interrupted run. The caller confirms this by comparing
+  /// their size with that of a freshly defragmented member, because etcd's count of free pages can be out of date.
   package let probablyDefragmented: [Member]
   /// Members that can't be defragmented.
   package let skippedMembers: [Member]

@@ -28,7 +28,7 @@ extension Diagnosis {
         "its quota is now \(sizeText(quota)) instead of \(sizeText(oldQuota)), "
         + "and its database uses \(sizeText(size))"
     } else if let problem = quotaProblem(of: member) {
-      // If an interrupted rolling restart is resumed, the quota was already lowered before the earlier observation.
+      // Report this even if the quota is unchanged, because an earlier, interrupted run may have lowered it.
       text = problem
     } else {
       return nil

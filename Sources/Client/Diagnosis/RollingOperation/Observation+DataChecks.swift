@@ -35,7 +35,7 @@ extension Observation {
     var source = leader?.member
     if let old, leads(old) { source = nextLeader(after: old, preferring: []) ?? old }
     if let minority = mismatch.minority { return minority.contains { $0.id == source?.id } }
-    // Without a majority, the operator picks the correct data by replacing a member that differs from the source.
+    // Without a majority, assume that the member being replaced has the bad data, and check whether the source has too.
     guard let old, let discarded = mismatch.fingerprint(of: old) else { return true }
     return discarded == source.flatMap(mismatch.fingerprint(of:))
   }

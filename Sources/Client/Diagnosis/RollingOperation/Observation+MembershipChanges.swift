@@ -40,7 +40,7 @@ extension Observation {
   package func obstacle(toRemoving member: Member) -> String? {
     if member.isLearner { return nil }
     guard keepsQuorum(afterRemoving: member) else { return removalImpact(ofMember: member.id) }
-    // Removing one of two voters is safe, because it lowers the quorum to one.
+    // With two voters, let `acceptsPause` skip the quorum check, because the removal lowers the quorum to one.
     return obstacle(toTakingDown: member, acceptsPause: needsEveryVoter)
   }
 

@@ -45,11 +45,11 @@ extension Observation {
         return "most members are out of reach, and may need \(member.title) for their quorum"
       }
       if condition(of: member) == .down { return nil }
-      // A surviving member can still provide a snapshot, but responds to nothing if it is restarted without quorum.
+      // Keep a survivor running: it can provide a snapshot now, but would answer nothing after a restart.
       return "the cluster has no quorum, so \(member.title) could not rejoin after a restart"
     }
     if acceptsPause { return nil }
-    // A member that seems stalled or down may still be casting the deciding vote, unless the others have quorum.
+    // A member that seems stalled or down may still be voting, so allow stopping it only if the others have quorum.
     if !works(member), voters.haveWorkingQuorum { return nil }
     return objection(toStopping: member)
   }

@@ -71,7 +71,7 @@ package struct Replacement: Sendable {
     }
     name = newName ?? member.title
     self.urls = urls ?? member.peerUrls
-    promotes = !member.isLearner || observation.lacksVoter  // A standby learner is replaced by another learner.
+    promotes = !member.isLearner || observation.lacksVoter  // A permanent learner is replaced by another learner.
     if urls == nil || memberAtURL == member {
       try planInPlace(of: member, isURLGiven: urls != nil, observation)
     } else {
@@ -250,6 +250,6 @@ package struct Replacement: Sendable {
 }
 
 extension Observation {
-  /// True if the number of voters suggests that one was removed. With three or five voters, a learner is a standby.
+  /// True if the number of voters suggests that one was removed. Clusters normally have three or five.
   fileprivate var lacksVoter: Bool { voterCount.isMultiple(of: 2) || voterCount == 1 }
 }

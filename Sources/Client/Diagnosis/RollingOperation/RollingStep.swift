@@ -69,19 +69,19 @@ extension Diagnosis {
       if finding.code.has(.endangersData), finding.concerns(member) { return .refuse }
       if finding.code == .defragmenting { return .wait }
       if finding.code == .backupRunning, finding.concerns(member) { return .wait }
-      return isDisrupted(finding, byStopping: member) ? .postpone : nil
+      return shouldAwait(finding, beforeStopping: member) ? .postpone : nil
     case .restart(let member):
       if finding.code.has(.endangersData), finding.concerns(member) { return .refuse }
-      return isDisrupted(finding, byStopping: member) ? .postpone : nil
+      return shouldAwait(finding, beforeStopping: member) ? .postpone : nil
     case .remove(let member):
       // The data of a member that is being removed is discarded, so its own recovery isn't worth waiting for.
       guard observation.works(member) else { return nil }
-      return isDisrupted(finding, byStopping: member) ? .postpone : nil
+      return shouldAwait(finding, beforeStopping: member) ? .postpone : nil
     }
   }
 
   /// True if the finding describes work in progress that should finish before the member stops.
-  private func isDisrupted(_ finding: Finding, byStopping member: Member) -> Bool {
+  private func shouldAwait(_ finding: Finding, beforeStopping member: Member) -> Bool {
     let isSameMember = finding.concerns(member)
     switch finding.code {
     case .backupRunning: return isSameMember

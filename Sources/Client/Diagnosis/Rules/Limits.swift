@@ -127,7 +127,7 @@ package enum Limits {
   static let unusedLeaseShare = 0.75
   /// The seconds that an expired lease may stay unrevoked. The leader looks for expired leases twice a second.
   static let leaseOverdue = 5.0
-  /// A Kubernetes API server asks its watches for their progress before it serves a list from its cache.
+  /// The rate of watch requests that is attributed to Kubernetes's progress requests, and not counted as retries.
   static let progressRequestsPerSecond = 3.0
   static let slowWatchers = 100.0
   static let watchers = 5000.0

@@ -33,8 +33,8 @@ extension Observation {
   private static let remedyForFailure = "correct this problem, and keep the member's data directory"
 
   private static let damagedData = "its data appears to be damaged or incomplete"
-  private static let checksForMissingData = "check that its disk is mounted, and that --data-dir is correct"
-  private static let checkForProxy = """
+  private static let missingDataAdvice = "check that its disk is mounted, and that --data-dir is correct"
+  private static let proxyAdvice = """
     etcd also logs this message if a proxy refuses its requests to a peer, so check HTTP_PROXY, HTTPS_PROXY and \
     NO_PROXY in the member's environment
     """
@@ -48,7 +48,7 @@ extension Observation {
     let isUnstarted = probe.member?.name == ""
     let isJoining = isUnstarted || probe.member?.isAbsentInitialMember == true
     let hasUnusableData = log.showsDamagedData || inspection.showsMissingData
-    let missingData = "data is missing, so \(Self.checksForMissingData)"
+    let missingData = "data is missing, so \(Self.missingDataAdvice)"
     if let distribution = installation?.distribution, hasUnusableData || inspection.lacksData {
       finding.remedy = "\(log.showsDamagedData ? Self.damagedData : missingData). \(distribution.membersAdvice)"
     } else if let fatalEntry = log.fatalEntry, fatalEntry.text.contains(MemberLog.removal) {
@@ -74,11 +74,11 @@ extension Observation {
       let restore = serving.isEmpty ? ", unless you are restoring the whole cluster" : ""
       finding.remedy = """
         unless the member is new, don't start it without data, because it may form a separate, empty cluster. First \
-        \(Self.checksForMissingData). If you have moved the data aside, move it back\(restore). If the data is lost, \
+        \(Self.missingDataAdvice). If you have moved the data aside, move it back\(restore). If the data is lost, \
         \(recoveryAction(for: probe))
         """
       setReplacementCommands(for: probe, in: &finding)
-    } else if probe.mayRespondLater, !inspection.hasExited {  // The process runs, but doesn't respond.
+    } else if probe.seemsFrozen, !inspection.hasExited {  // The process runs, but doesn't respond.
       if log.showsClusterIDMismatch, isHeardByPeers(probe.member) != true {
         if !isJoining { adviseOnClusterIDMismatch(of: probe, in: &finding) }
       } else {
@@ -93,12 +93,12 @@ extension Observation {
   /// Checks a logged removal against the member list, because etcd logs one for any HTTP 403 from a peer's address.
   private func adviseOnLoggedRemoval(of probe: Probe, in finding: inout Finding) {
     if serving.isEmpty {
-      finding.remedy = "\(Self.checkForProxy). If the member is no longer listed, \(remedyForRemovedMember)"
+      finding.remedy = "\(Self.proxyAdvice). If the member is no longer listed, \(remedyForRemovedMember)"
     } else if probe.member == nil {
       finding.remedy = remedyForRemovedMember
     } else {
       finding.remedy = """
-        the cluster still lists the member, so keep its data. \(Self.checkForProxy). Also check that its data \
+        the cluster still lists the member, so keep its data. \(Self.proxyAdvice). Also check that its data \
         directory is not that of an earlier member
         """
       installation?.appendStart(to: &finding)

@@ -12,7 +12,7 @@ extension Observation {
   /// The command that removes the faults injected into an embedded cluster; empty for a real cluster.
   var labHealCommands: [SuggestedCommand] { isLab ? ["lab heal"] : [] }
 
-  /// The command for a more thorough check; empty if this observation comes from that check.
+  /// Suggests the more thorough `health`; empty if a sampling window shows that `health` is already running.
   var healthCommands: [SuggestedCommand] { window == nil ? ["health"] : [] }
 
   /// The command that defragments the cluster; empty unless every member is serving and can safely be taken down.
@@ -42,10 +42,10 @@ extension Observation {
 
   /// Directs a finding's commands to healthy endpoints, if those differ from the given ones.
   func addingEndpoints(to finding: Finding, among findings: [Finding]) -> Finding {
-    // A prompt fails over by itself, and `health` has to check the unhealthy endpoints too.
+    // Leave the commands alone at a prompt, which fails over by itself.
     guard !isLab, !isAtPrompt, finding.commands.contains(where: { !$0.needsSystemShell }) else { return finding }
     let suggestsHealthCheck = finding.commands == healthCommands || finding.code == .longWaits
-    if suggestsHealthCheck { return finding }
+    if suggestsHealthCheck { return finding }  // `health` has to check the unhealthy endpoints too.
     let endpoints = endpointsForRemedies(findings)
     guard endpoints != probes.filter(\.isGiven).map(\.endpoint) else { return finding }
     // Advertised URLs come from the servers, so don't suggest unusual ones. Brackets are normal in IPv6 addresses.

@@ -99,7 +99,7 @@ extension Rules {
       guard let warning = PeerURLWarning.clientURLWarnings(member.peerUrls, observation.members).first else {
         return nil
       }
-      // Either URL may be the wrong one. An address that serves metrics is a client port, as peer ports have none.
+      // Only warn unless every peer URL serves metrics, which proves that it leads to a client port.
       let servingMetrics = observation.reached.filter { $0.metrics != nil }
       let clientAddresses = servingMetrics.map { ClusterIdentity.address($0.endpoint) }
       let hasNoPeerPort = member.peerUrls.allSatisfy { clientAddresses.contains(ClusterIdentity.address($0)) }

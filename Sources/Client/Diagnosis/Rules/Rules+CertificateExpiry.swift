@@ -19,7 +19,7 @@ extension Rules {
     let problem = "\(certificate.title) is valid only from \(certificate.notBefore.formatted(.iso8601))"
     return Finding(
       .certificateUnfit, severity(ofInvalid: certificate, observation), of: certificate.member,
-      "\(problem); until then, \(certificate.use.impactInErrors)",
+      "\(problem); until then, \(certificate.use.scriptImpact)",
       plainly: "\(problem); until then, \(certificate.use.impact)",
       remedy: """
         check the clocks of this machine and of the machine that issued the certificate. Then wait until the \
@@ -31,7 +31,7 @@ extension Rules {
     let verbPhrase = "expired on \(certificate.expiryDate), so \(certificate.impact)"
     var finding = Finding(
       .certificateExpired, severity(ofInvalid: certificate, observation), of: certificate.member,
-      "\(certificate.titleInErrors) expired on \(certificate.expiryDate), so \(certificate.use.impactInErrors)",
+      "\(certificate.scriptTitle) expired on \(certificate.expiryDate), so \(certificate.use.scriptImpact)",
       plainly: "\(certificate.title) \(verbPhrase)", .init(secondsLeft / secondsPerDay, limit: 0, "days"),
       remedy: certificate.expiryRemedy(observation))
     finding.groupText = certificate.groupText(verbPhrase)
@@ -44,7 +44,7 @@ extension Rules {
       .certificateEnding, .warning, of: certificate.member, "\(certificate.title) expires \(when)",
       .init(secondsLeft / secondsPerDay, limit: certificate.warningDays, "days"),
       remedy: certificate.expiryRemedy(observation))
-    let verb = certificate.isIssuer ? "expires" : "expire"
+    let verb = certificate.isIssuer ? "expires" : "expire"  // A group shares one CA, but has several certificates.
     finding.groupText = certificate.groupText("\(verb) \(when)")
     return finding
   }
@@ -68,7 +68,7 @@ extension Certificate.Use {
   }
 
   /// The wording of ``impact`` for ``Finding/message``, which scripts may match.
-  var impactInErrors: String {
+  var scriptImpact: String {
     switch self {
     case .server: "clients can't connect"
     case .peer: "a link between members that breaks stays broken"
@@ -87,7 +87,7 @@ extension Certificate {
     return min(Limits.certificateDays, lifetimeDays * Limits.certificateShare)
   }
 
-  /// What fails if the certificate is invalid. One from the host's configuration also affects its other clients.
+  /// What fails if the certificate is invalid. A `file` from the host's configuration may serve other clients too.
   fileprivate var impact: String { file == nil ? use.impact : "clients that use it can't connect" }
 
   var expiryDate: String { notAfter.formatted(.iso8601.year().month().day()) }
@@ -103,7 +103,7 @@ extension Certificate {
   }
 
   /// The wording of ``title`` for ``Finding/message``, which scripts may match.
-  fileprivate var titleInErrors: String {
+  fileprivate var scriptTitle: String {
     if file != nil { return "this client's certificate '\(subject)'" }
     return use == .authority ? "the authority '\(subject)'" : title
   }

@@ -11,7 +11,7 @@ extension Rules {
       let flags = port.use == .peer ? "--peer-cert-file and --peer-key-file" : "--cert-file and --key-file"
       return Finding(
         .certificateUnfit, severity, of: port.member,
-        "\(port.member) ends every TLS handshake at its \(port.use) port, so \(port.use.impactInErrors)",
+        "\(port.member) ends every TLS handshake at its \(port.use) port, so \(port.use.scriptImpact)",
         plainly: "\(port.member) aborts every TLS handshake on its \(port.use) port, so \(port.use.impact)",
         remedy: """
           check the member's log. Make sure that its \(flags) files are readable, and that the key matches the \
@@ -36,18 +36,18 @@ extension Rules {
       let use = certificate.use
       if let host = certificate.missingHost {
         return finding(
-          .degraded, "\(title) lacks the name \(host), so \(use.impactInErrors)",
+          .degraded, "\(title) lacks the name \(host), so \(use.scriptImpact)",
           plainly: "\(title) has no SAN for \(host), so \(use.impact)")
       }
       if certificate.missingUsage == .serverAuth {
         return finding(
-          .degraded, "\(title) lacks the usage serverAuth, so \(use.impactInErrors)",
+          .degraded, "\(title) lacks the usage serverAuth, so \(use.scriptImpact)",
           plainly: "\(title) lacks the serverAuth key usage, so \(use.impact)")
       }
       guard certificate.missingUsage == .clientAuth else { return nil }
       return finding(
         severity(ofMissingClientAuth: certificate, observation),
-        "\(title) lacks the usage clientAuth; unless it has another in --peer-client-cert-file, \(use.impactInErrors)",
+        "\(title) lacks the usage clientAuth; unless it has another in --peer-client-cert-file, \(use.scriptImpact)",
         plainly: """
           \(title) lacks the clientAuth key usage; unless --peer-client-cert-file provides a separate certificate, \
           \(use.impact)
@@ -96,10 +96,10 @@ extension Rules {
   private static func differingCA(of certificate: Certificate, usual: String, _ observation: Observation) -> Finding {
     let name = certificate.memberName
     var issuer = "'\(certificate.issuer)'"
-    var issuerInErrors = issuer
+    var scriptIssuer = issuer
     if certificate.issuer == usual {
       issuer = "a different CA that is also named '\(usual)'"
-      issuerInErrors = "another authority of the name '\(usual)'"
+      scriptIssuer = "another authority of the name '\(usual)'"
     }
     let difference =
       "most peer certificates were issued by '\(usual)', but the certificate of \(name) was issued by \(issuer)"
@@ -114,7 +114,7 @@ extension Rules {
     return Finding(
       .otherAuthority, .degraded, of: name,
       """
-      the peer certificate of \(name) is from \(issuerInErrors), while most are from '\(usual)', and it lacks a \
+      the peer certificate of \(name) is from \(scriptIssuer), while most are from '\(usual)', and it lacks a \
       connection to its peers
       """,
       plainly: "\(name) is not connected to all of its peers: \(difference)",

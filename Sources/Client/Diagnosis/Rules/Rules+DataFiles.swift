@@ -11,7 +11,7 @@ extension Rules {
       var finding = Finding(
         .dataDeleted, .degraded, of: probe,
         "\(probe.name) is using a file that was deleted, and will lose its data when it stops: \(path)",
-        // etcd 3.4 exits if it can't reopen its database for a snapshot.
+        // Suggest an export rather than a snapshot, because etcd 3.4 exits if it can't reopen its database for one.
         remedy: """
           don't restart \(probe.name). A snapshot or defragmentation can crash it too, so first save the keys with \
           `export '' keys.ndjson`

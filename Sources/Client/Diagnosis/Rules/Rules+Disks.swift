@@ -15,7 +15,7 @@ extension Rules {
 
   static func hungDisks(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     let suspects = observation.probesWithMetrics.filter { hasHungDisk($0, observation, window) }
-    // If several members are suspects and none syncs, Raft itself may be stuck, leaving them nothing to sync.
+    // Blame several disks only if some member still syncs. Otherwise Raft may be stuck, leaving nothing to sync.
     let isAnySyncing = observation.probesWithMetrics.contains { window.growth(of: $0)?.histogram(.fsync) != nil }
     guard suspects.count == 1 || isAnySyncing else { return [] }
     return suspects.map { probe in

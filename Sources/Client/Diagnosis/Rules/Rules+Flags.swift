@@ -1,4 +1,4 @@
-// Rules about the members' command lines. They only make notes, because a flag may be intended, or may have been
+// Rules about the members' command lines. Their findings are only notes: a flag may be intended, or may have been
 // removed from the configuration since the member started.
 extension Rules {
   private static let risks = [

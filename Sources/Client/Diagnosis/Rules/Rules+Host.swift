@@ -43,7 +43,7 @@ extension Rules {
     else { return [] }
     let names = proseList(installation.initialMembers.map(\.name))
     let text = "the configuration lists \(names), but \(member.title) at \(list(member.peerUrls)) is the only member"
-    // An unconfigured loopback URL shows such an early start. A cluster that was shrunk on purpose keeps its URL.
+    // A loopback peer URL that the configuration doesn't list shows that etcd started before it was configured.
     if member.hasOnlyLocalPeerURLs, !installation.initialMembers.contains(where: { $0.peerURLs == member.peerUrls }) {
       return [Finding(.splitOff, .degraded, of: member, text, remedy: remedyForLoneMembers)]
     }
@@ -79,7 +79,7 @@ extension Rules {
         .configuration, .note, "\(path) also defines etcd's pod, so the kubelet may run it instead",
         remedy: "move this file out of the directory of manifests")
     }
-    if installation.forcesNewCluster {
+    if installation.forcesNewCluster {  // This is risky only if there are other members to remove.
       findings.append(
         Finding(
           observation.members.count > 1 ? .riskyFlag : .configuration, .note, of: observation.localProbe,
@@ -102,7 +102,7 @@ extension Rules {
     let failures = log.earlierFailures(since: start)
     let count = log.shutdownCount(since: start) + failures.count
     let isPod = observation.installation?.isKeptRunning == true
-    let isHealthCommand = observation.window != nil
+    let isHealthCommand = observation.window != nil  // `health` samples over a window, and `status` doesn't.
     // A pod's log shows at most one earlier run. As that one stop may have been planned, only `health` reports it.
     let isNotable = Double(count) >= Limits.repeatedEvents || (isPod && count > 0 && isHealthCommand)
     guard isNotable, observation.condition(of: probe).isResponding else { return [] }

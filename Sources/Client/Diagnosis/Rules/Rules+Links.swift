@@ -137,7 +137,7 @@ extension Rules {
       guard roundTrip > Limits.roundTrip else { return nil }
       return slowLink(between: probe.name, and: leader.name, seconds: roundTrip, observation)
     }
-    // Without measurements from the leader, the two round trips can't be told apart.
+    // Double the limit, because without the leader's measurements the read's two round trips can't be told apart.
     guard latency > 2 * Limits.roundTrip, let leaderID = probe.status?.leader else { return nil }
     let peers = "the leader \(observation.name(of: leaderID)) (or between the leader and its other followers)"
     return slowLink(between: probe.name, and: peers, seconds: latency, observation)

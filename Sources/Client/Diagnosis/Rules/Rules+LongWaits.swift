@@ -14,7 +14,7 @@ extension Rules {
     let waits = all.preferring(\.areSevere)
     guard let worst = waits.max(of: \.longest) else { return earlierDiskStalls(observation, causes) }
     let names = waits.map(\.probe.name)
-    // A planned leadership transfer may drop a request, which then waits for its timeout.
+    // Don't warn after a planned leadership transfer, because it may drop a request, which then waits for its timeout.
     let isPlanned = window.hasLeaderChange && !causes.contains { $0.code == .elections }
     var finding = Finding(
       .longWaits, worst.areSevere && !isPlanned ? .warning : .note, of: names.only,
@@ -74,7 +74,7 @@ extension Rules {
       guard let count = probe.metrics?.diskWrites(longerThan: Limits.longestWait),
         let uptime = observation.uptime(of: probe), count > Limits.recurrences * uptime / Limits.recurrencePeriod
       else { return nil }
-      let limit = Limits.recurrences(in: uptime)  // Unlike the rate above, this has a minimum for short uptimes.
+      let limit = Limits.recurrences(in: uptime)  // With a short uptime, a warning needs more than that rate.
       let writes = count == 1 ? "1 disk write" : "\(whole(count)) disk writes"
       return Finding(
         .longWaits, count >= limit ? .warning : .note, of: probe,

@@ -76,7 +76,7 @@ extension Rules {
       .noAnswer, severity, probe, reason: failureReason(probe, observation), remedy: probe.failure?.remedyWithCommands)
   }
 
-  /// The remedy doesn't suggest a restart, because a member that was removed must not be started again.
+  /// Reports a dead endpoint that no member advertises. It suggests no restart, as its member may have been removed.
   private static func staleEndpoint(_ probe: Probe, _ observation: Observation) -> Finding {
     let conditions = observation.members.map(observation.condition(of:))
     let severity: Finding.Severity = conditions.allSatisfy(\.isRunning) ? .note : .degraded
@@ -96,7 +96,7 @@ extension Rules {
       unresponsive(.memberDown, .degraded, probe, reason: reason, remedy: remedy, run: commands)
     }
     if observation.isLab { return finding(remedy: "bring the node back up", run: probe.failure?.commands ?? []) }
-    if probe.mayRespondLater {
+    if probe.seemsFrozen {
       let remedy = "check the member's log, or run `etch --local status` on its machine"
       return finding(remedy: observation.isOfLocalMember(probe) ? nil : remedy)  // The host's inspection adds its own.
     }
@@ -213,7 +213,7 @@ extension Rules {
 }
 
 extension EtcdError {
-  /// The remedy with its commands quoted inline. A finding's own commands would be redirected to healthy endpoints.
+  /// The remedy with its commands quoted inline, so that they aren't redirected to other endpoints like a finding's.
   fileprivate var remedyWithCommands: String? {
     if commands.isEmpty { return remedy }
     let quoted = commands.map { "`\($0.textWithEndpoints)`" }.joined(separator: ", then ")

@@ -5,7 +5,7 @@ import Keyspace
 extension Rules {
   static func lostQuorum(_ text: String, _ voters: Voters, _ observation: Observation) -> Finding {
     let missing = voters.quorum - voters.up
-    let mayBeCutOff = observation.mayHaveQuorumElsewhere || observation.probes.contains(where: \.mayRespondLater)
+    let mayBeCutOff = observation.mayHaveQuorumElsewhere || observation.probes.contains(where: \.seemsFrozen)
     let caution = mayBeCutOff ? " First run `status` on their machines, in case only this side is cut off." : ""
     let restore = observation.adviceToRestoreAlone(observation.reached.first { !$0.isLearner }?.member)
     return Finding(
@@ -20,7 +20,7 @@ extension Rules {
   /// Detects a recent restore without `--bump-revision`. Every revision takes a Raft entry, so the revision can exceed
   /// the Raft index only after a restore has reset that index.
   static func rewoundRevision(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
-    // The revision is read before the index, so that concurrent writes can't put it ahead.
+    // Take the revision from the start of the window, so that concurrent writes can't put it ahead of the index.
     guard let leader = observation.leader, let revision = window.initialProbe(for: leader)?.revision,
       let index = leader.status?.raftIndex, index > 0, let compacted = leader.number(.compactedRevision),
       let uptime = observation.reached.compactMap(observation.uptime).max(), uptime < Limits.recentRestore
@@ -29,8 +29,8 @@ extension Rules {
     guard hasWatchers else { return [] }
     let mayBeEmbedded = leader.isEtch && (observation.members.count == 1 || observation.isLab)
     if mayBeEmbedded { return [] }  // An embedded node had no clients before it loaded the snapshot.
-    let restoredRevisionMin = revision - Int64(clamping: index)  // Each entry since then added at most one revision.
-    // If that revision is compacted, as by --mark-compacted, old watches get an error instead of missing events.
+    let restoredRevisionMin = revision - Int64(clamping: index)  // Each Raft entry added at most one revision.
+    // Report nothing if the restored revision is compacted, because old watches then fail instead of missing events.
     guard restoredRevisionMin > max(1, compacted) else { return [] }
     return [
       Finding(
@@ -48,7 +48,7 @@ extension Rules {
     guard let member = probe.member, member.isAbsentInitialMember, !observation.isLab,
       observation.isHeardByPeers(member) != true
     else { return nil }
-    let step = probe.mayRespondLater ? "check the log of" : "start"
+    let step = probe.seemsFrozen ? "check the log of" : "start"
     let remedy = """
       \(step) \(member.title). If the cluster was restored, this member must first be restored from the same snapshot; \
       see `help recovery`

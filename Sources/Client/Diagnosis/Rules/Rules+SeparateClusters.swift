@@ -37,7 +37,7 @@ extension Rules {
     }
   }
 
-  /// Reports other clusters that claim one of this cluster's members. An unrelated cluster on a reused machine doesn't.
+  /// Reports other clusters that list one of this cluster's members as their own.
   static func rivalClusters(_ observation: Observation) -> [Finding] {
     let ownURLs = observation.members.flatMap(\.peerUrls).filter { !ClusterIdentity.isLocal($0) }
     let unlisted = observation.servers.filter { server in
@@ -56,16 +56,16 @@ extension Rules {
 
   static func splitBrain(_ observation: Observation) -> [Finding] {
     let clusters = observation.separateClusters
-    let leaders = clusters.map(\.nameAndEndpoint)
+    let names = clusters.map(\.nameAndEndpoint)
     guard clusters.count > 1 else { return [] }
     guard observation.servingLeaders.count > 1 else {
-      let text = "\(proseList(leaders)) belong to separate clusters, although they have the same cluster ID"
+      let text = "\(proseList(names)) belong to separate clusters, although they have the same cluster ID"
       return [Finding(.twoLeaders, .unhealthy, text, remedy: remedyForLoneMembers)]
     }
     return [
       Finding(
-        .twoLeaders, .unhealthy, "\(list(leaders)) each lead and serve reads: the cluster has split",
-        plainly: "the cluster has split: \(proseList(leaders)) are each acting as the leader and serving reads",
+        .twoLeaders, .unhealthy, "\(list(names)) each lead and serve reads: the cluster has split",
+        plainly: "the cluster has split: \(proseList(names)) are each acting as the leader and serving reads",
         remedy: remedyForSplit)
     ]
   }
@@ -73,7 +73,7 @@ extension Rules {
 
 extension Observation {
   /// Adds a description of each separate cluster to the findings. After a real split, also removes one-sided advice.
-  func showingSeparateClusters(in findings: [Finding]) -> [Finding] {
+  func describingSeparateClusters(in findings: [Finding]) -> [Finding] {
     let sides = servers.groupedByCluster
     let lines = sides.count > 1 ? sides.flatMap(\.lines) : []
     var findings = findings

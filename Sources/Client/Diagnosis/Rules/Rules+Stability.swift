@@ -21,7 +21,7 @@ extension Rules {
     }
   }
 
-  /// Reports learners whose applied index has stopped, since they reject test requests. `lag` reports larger gaps.
+  /// Finds stuck learners by their applied index, because they reject test requests. The `lag` rule covers larger gaps.
   static func stuckLearners(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     guard window.seconds > Limits.trafficSecondsMin else { return [] }
     return observation.reached.filter { $0.isLearner && !$0.lacksLeader }.compactMap { probe in

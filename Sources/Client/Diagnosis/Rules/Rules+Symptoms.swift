@@ -99,7 +99,7 @@ extension Rules {
     ]
   }
 
-  /// Without a sampling window there are too few requests for more than a warning.
+  /// Reports slow writes in a check without sampling. This is only a warning, because it rests on so few requests.
   private static func slowWrites(_ observation: Observation) -> [Finding] {
     let slow = observation.serving.filter { $0.confirmedSlowWrite != nil }
     guard let slowest = slow.compactMap(\.confirmedSlowWrite).max() else { return [] }

@@ -17,7 +17,7 @@ enum Rules {
     }
     for probe in observation.reached {
       if let failure = probe.failure, !failure.isUnavailableOrTimeout {
-        omissions.append(Omission(.status, of: probe.name, failure.shortReason))
+        omissions.append(Omission(.status, of: probe.name, failure.checkFailureReason))
       }
       if let failure = probe.metricsFailure {
         // Remove the endpoint, so that the same reason can be reported once for several members.
@@ -27,7 +27,8 @@ enum Rules {
           reason += "; if metrics are served on a separate port, pass --metrics-urls"
         }
         if probe.quota == nil { omissions.append(Omission(.quota, of: probe.name, reason)) }
-        if observation.window != nil { omissions.append(Omission(.metrics, of: probe.name, reason)) }
+        let isSampled = observation.window != nil
+        if isSampled { omissions.append(Omission(.metrics, of: probe.name, reason)) }
       } else if let window = observation.window, window.growth(of: probe) == nil, !window.hasRestarted(probe) {
         omissions.append(
           Omission(.metrics, of: probe.name, "the metrics could be read only once, and two samples are needed"))

@@ -56,7 +56,7 @@ final class SSHChannelHandler: ChannelDuplexHandler {
   private var closeSent: EventLoopFuture<Void>?
   private var isReusable = false
 
-  /// - Parameter isFirst: whether the connection has yet to be switched to proxy mode.
+  /// - Parameter isFirst: true for the connection's first channel, which has to switch it to proxy mode.
   init(
     _ purpose: Purpose, isFirst: Bool, timeout: Duration, opened: EventLoopPromise<any Channel>,
     whenFinished: @escaping (_ isReusable: Bool) -> Void

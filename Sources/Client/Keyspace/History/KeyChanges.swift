@@ -28,7 +28,7 @@ package struct KeyChanges {
   private let etcd: any Etcd
   private var old: Side
   private var new: Side
-  private var batch = ValueBatch()
+  private var batchSize = ValueBatch()
 
   /// Either revision may be 0 for the newest.
   package init(
@@ -49,7 +49,7 @@ package struct KeyChanges {
   package mutating func next() async throws(EtcdError) -> [KeyChange]? {
     while true {
       var changes: [KeyChange] = []
-      while changes.count < batch.count {
+      while changes.count < batchSize.count {
         if old.needsPage { try await old.readPage() }
         if new.needsPage { try await new.readPage() }
         guard let key = Data.first(of: old.page.first?.key, new.page.first?.key) else { break }
@@ -73,7 +73,7 @@ package struct KeyChanges {
     let values = try await askAll(orFail: sides) { side async throws(EtcdError) in
       try await etcd.pairs(of: side.keys, at: side.revision)
     }
-    batch.learn(from: values.flatMap(\.values))
+    batchSize.learn(from: values.flatMap(\.values))
     let (oldPairs, newPairs) = (values[0], values[1])
     return changes.compactMap { candidate in
       let change = KeyChange(key: candidate.key, old: oldPairs[candidate.key], new: newPairs[candidate.key])

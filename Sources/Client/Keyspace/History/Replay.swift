@@ -153,7 +153,7 @@ package struct Replay: Sendable {
         lastSeen = batch?.revisions.upperBound ?? lastSeen
         if response.created { isProxied = response.watchID != Self.watchID }
         let canConfirmEnd = server.reportsProgress && !isProxied
-        // A slice without events can end only by a progress answer or by a later event.
+        // Slice only if an empty slice is sure to end, either by a progress response or by a later event.
         let canSlice = canConfirmEnd || known >= last
         let isPaused = canSlice && lastSeen < last && (batch.map(shouldPause) ?? false)
         // Cancel now, before etcd makes another pass for this watch.
@@ -170,7 +170,8 @@ package struct Replay: Sendable {
         }
         progressPoller = Task { [lastSeen, isProxied] in
           do {
-            try await wait(on: stream, mayEnd: lastSeen >= known, canConfirmEnd: canConfirmEnd, isProxied: isProxied)
+            try await pollProgress(
+              on: stream, mayEnd: lastSeen >= known, canConfirmEnd: canConfirmEnd, isProxied: isProxied)
           } catch  where !Task.isCancelled {
             stream.cancel()
             throw error
@@ -187,7 +188,7 @@ package struct Replay: Sendable {
   }
 
   /// Requests progress notifications between two responses. Throws if the cluster is down, which a watch won't report.
-  private func wait(on stream: WatchStream, mayEnd: Bool, canConfirmEnd: Bool, isProxied: Bool) async throws {
+  private func pollProgress(on stream: WatchStream, mayEnd: Bool, canConfirmEnd: Bool, isProxied: Bool) async throws {
     for ticks in 1... {
       // Repeat the request at each tick, because etcd drops it while the watch is still behind.
       if mayEnd, canConfirmEnd { try await stream.requestProgress() }
@@ -228,7 +229,7 @@ package struct Replay: Sendable {
       let numbers = version.split { !$0.isNumber }.prefix(3).compactMap { Int($0) }
       let firstReliableRelease = numbers.starts(with: [3, 4]) ? [3, 4, 31] : [3, 5, 13]
       reportsProgress = !numbers.lexicographicallyPrecedes(firstReliableRelease)
-      // etch's own members end a batch by its size.
+      // This version may be etch's own server, which limits a batch by bytes, so a short batch need not be the last.
       sendsFullBatches = version != EtcdRelease.version
     }
   }

@@ -9,7 +9,7 @@ package enum Kine {
     """
   package static let remedy = "change objects with kubectl, and check or back up kine's database with its own tools"
 
-  /// The number of keys that the range of one page may span. It is so large that ``PageRanges`` never shortens a range,
+  /// The most keys that one page's range may span. It is effectively unlimited, so that no range is shortened,
   /// because kine needs three requests for a range that ends inside a directory.
   static let reach = Int.max / 2
 

@@ -68,7 +68,7 @@ package final class KineAdapter: EtcdWrapper {
     return try await KineReader(kine: base).read(request)
   }
 
-  /// Puts a key, and on kine reads it back: kine always reports success, but overwrites only the last key written.
+  /// Puts a key. On kine, also reads it back, because kine may report success without overwriting an existing key.
   private func write(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
     let response = try await base.put(request)
     guard try await detectKine(after: response.header) else { return response }

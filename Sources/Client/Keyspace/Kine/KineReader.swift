@@ -2,7 +2,7 @@ import Essentials
 import EtcdAPI
 
 /// Reads and watches ranges with the requests that every release of kine understands: a single key, or a directory from
-/// some key to its end. Up to 0.16.2, kine takes the end of any range for the end of a directory.
+/// some key to its end. Up to 0.16.2, kine assumes that every range ends where a directory ends.
 ///
 ///     wanted            counted                           read, with that count as the limit
 ///     [/a/k, /a/p)      [/a/k, /a0) minus [/a/p, /a0)     [/a/k, /a0)
@@ -116,7 +116,7 @@ struct KineReader {
     return response
   }
 
-  /// Counts the keys from `key` on. With `countOnly`, kine 0.14 would count the whole directory if none is left.
+  /// Counts the keys from `key` on. It avoids `countOnly`, with which kine 0.14 miscounts a range without keys.
   private func count(_ base: RangeRequest, from key: Data, in directory: KeyRange) async throws(EtcdError) -> Int64 {
     var request = base
     request.key = key

@@ -34,12 +34,12 @@ extension Etcd {
   /// - Parameter revision: 0 for the newest, which may change between the calls.
   package func pairs(of keys: [Data], at revision: Int64 = 0) async throws(EtcdError) -> KeyMap<KeyValue> {
     do throws(EtcdError) {
-      var (ranges, mayHaveOthers) = try await runs(of: keys, at: revision)
+      var (ranges, mayHaveOthers) = try await coveringRanges(of: keys, at: revision)
       var lookup = KeyLookup(on: self, at: revision, keepsRevision: false)
-      if mayHaveOthers, ranges.count > KeyLookup.groupMin {
+      if mayHaveOthers, ranges.count > KeyLookup.unscannedGroupMax {
         // The wanted keys are interleaved with others. Scanning all may cost less than a request for each range.
         try await lookup.expect(keys)
-        let firstUnreadKey = lookup.lastKnown + [0]  // Keep only the ranges that the scan hasn't covered.
+        let firstUnreadKey = lookup.lastScannedKey + [0]  // Keep only the ranges that the scan hasn't covered.
         ranges.removeAll { $0.key.lexicographicallyPrecedes(firstUnreadKey) && !$0.contains(firstUnreadKey) }
       }
       let responses = try await separateRanges(ranges.map { RangeRequest($0, at: revision) })
@@ -77,11 +77,11 @@ extension Etcd {
     }
   }
 
-  /// Returns ranges that cover all existing `keys`. With `mayHaveOthers`, they hold up to `keys.count` other keys.
+  /// Returns ranges that cover all existing `keys`, and whether they may also hold other keys (at most `keys.count`).
   ///
   /// - Parameter splitsLeft: how often the keys may still be divided to find ranges that the user may read. The limit
   ///   saves round trips for a user who was granted each key separately.
-  private func runs(
+  private func coveringRanges(
     of keys: [Data], at revision: Int64, splitsLeft: Int = 4
   ) async throws(EtcdError) -> (ranges: [KeyRange], mayHaveOthers: Bool) {
     var singles: [KeyRange] { keys.map { KeyRange(key: $0) } }
@@ -108,7 +108,7 @@ extension Etcd {
       let boundary = Self.likelyPermissionBoundary(in: keys)
       let parts = [Array(keys[..<boundary]), Array(keys[boundary...])]
       let ranges = try await askAll(orFail: parts) { part async throws(EtcdError) in
-        try await self.runs(of: part, at: revision, splitsLeft: splitsLeft - 1).ranges
+        try await self.coveringRanges(of: part, at: revision, splitsLeft: splitsLeft - 1).ranges
       }
       return (Array(ranges.joined()), true)
     }

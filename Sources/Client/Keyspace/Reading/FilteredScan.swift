@@ -10,7 +10,7 @@ package struct FilteredScan {
   private let etcd: any Etcd
   private let readsValuesLater: Bool
   private var pendingMatches: ArraySlice<KeyValue> = []
-  private var batch = ValueBatch()
+  private var batchSize = ValueBatch()
   /// The number of keys that have been returned.
   package private(set) var count = 0
 
@@ -35,12 +35,12 @@ package struct FilteredScan {
       guard let page = try await scan.next(valueBytes: valueBytes) else { return nil }
       pendingMatches = filter.keys(in: page)[...]
     }
-    var page = Array(pendingMatches.prefix(readsValuesLater ? batch.count : .max))
+    var page = Array(pendingMatches.prefix(readsValuesLater ? batchSize.count : .max))
     pendingMatches = page.count == pendingMatches.count ? [] : pendingMatches.dropFirst(page.count)
     if readsValuesLater {
       scan.reportProgress(held: page.count + pendingMatches.count)
       let pairs = try await etcd.pairs(of: page.map(\.key), at: revision)
-      batch.learn(from: pairs.values)
+      batchSize.learn(from: pairs.values)
       try EtcdError.checkComplete(pairs.count, of: page.count)
       page = page.compactMap { pairs[$0.key] }
     }

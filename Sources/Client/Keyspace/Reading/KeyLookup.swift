@@ -8,7 +8,7 @@ import EtcdAPI
 /// scan would still read too much unrelated data, it stops, and the remaining keys are read individually.
 package struct KeyLookup {
   /// Groups up to this size are not scanned, because reading their keys individually takes only two round trips.
-  static let groupMin = 256
+  static let unscannedGroupMax = 256
   /// The scan may read this much for each key of the group. A request for one key costs about as much.
   private static let bytesPerKey = 4096
   /// The unrelated data to read before jumping ahead. It exceeds one value, since a jump costs a few round trips.
@@ -22,7 +22,7 @@ package struct KeyLookup {
   private var scannedRevision: Int64
   private(set) var found: KeyMap<KeyValue> = [:]
   /// The keys of the group up to this one are in `found`, or don't exist.
-  private(set) var lastKnown = Data()
+  private(set) var lastScannedKey = Data()
   private var wasScanDenied = false
 
   /// - Parameters:
@@ -38,11 +38,11 @@ package struct KeyLookup {
   /// Prefetches a new group of keys, and forgets the previous group.
   package mutating func expect(_ keys: [Data]) async throws(EtcdError) {
     found = [:]
-    lastKnown = Data()
+    lastScannedKey = Data()
     guard etcd.remoteReader != nil || etcd.isKine else { return }  // Only a remote server has round trips to save.
     do throws(EtcdError) {
       var rest = keys
-      while rest.count > Self.groupMin { rest = try await scan(for: rest) }
+      while rest.count > Self.unscannedGroupMax { rest = try await scan(for: rest) }
     } catch {
       // Leave the rest to `pairs(of:)` if the scan's revision is gone, or the user may not read the keys in between.
       guard error.code == .permissionDenied || error.is(.compacted) else { throw error }
@@ -53,7 +53,7 @@ package struct KeyLookup {
 
   /// Returns the pairs that exist among some keys of the group.
   package func pairs(of keys: [Data]) async throws(EtcdError) -> KeyMap<KeyValue> {
-    var unscanned = keys.filter { lastKnown.lexicographicallyPrecedes($0) }
+    var unscanned = keys.filter { lastScannedKey.lexicographicallyPrecedes($0) }
     // Sort the keys, so that they can be read as ranges within the user's permissions.
     if wasScanDenied { unscanned = KeySet(keys: unscanned).sortedKeys }
     var pairs = try await etcd.pairs(of: unscanned, at: revision)
@@ -70,7 +70,7 @@ package struct KeyLookup {
     var scan = KeyScan(KeyRange(key: lowest, end: highest + [0]), on: etcd, at: scannedRevision)
     defer { if keepsRevision { scannedRevision = scan.revision } }
     var wanted = KeySet()
-    var count = 0
+    var count = 0  // The keys read so far, out of `scan.count`.
     var bytes = 0
     var gap = (start: lowest, bytesBefore: 0)  // The current run of unrelated keys.
     while let page = try await scan.next() {
@@ -82,17 +82,17 @@ package struct KeyLookup {
           gap = (kv.key, bytes)
         }
       }
-      lastKnown = page[page.count - 1].key
+      lastScannedKey = page[page.count - 1].key
       count += page.count
       let estimatedTotalBytes = bytes / count * scan.count
       if count < scan.count, estimatedTotalBytes > keys.count * Self.bytesPerKey { return [] }
       guard bytes - gap.bytesBefore > Self.bytesBeforeJump else { continue }
-      // Jump only if no wanted key was missing from the gap. Otherwise the next one is probably close.
+      // Jump only if no wanted key sorts inside the gap. If one does, the next wanted key is probably close too.
       let rest = keys.filter { gap.start.lexicographicallyPrecedes($0) }
-      if rest.allSatisfy({ lastKnown.lexicographicallyPrecedes($0) }) { return rest }
-      gap = (lastKnown, bytes)
+      if rest.allSatisfy({ lastScannedKey.lexicographicallyPrecedes($0) }) { return rest }
+      gap = (lastScannedKey, bytes)
     }
-    lastKnown = highest
+    lastScannedKey = highest
     return []
   }
 }

@@ -14,7 +14,7 @@ import EtcdAPI
 ///
 /// If the revision is compacted meanwhile, the scan moves to a later one, provided that the unread keys are unchanged.
 package struct KeyScan {
-  /// The bytes of values to print at a time. Their text can be several times as large, and is copied on its way out.
+  /// The `valueBytes` for callers that print values. It is small because the text can be several times as large.
   package static let printedBytes = 1 << 20
 
   package typealias Progress = (done: Int, total: Int)
@@ -33,7 +33,7 @@ package struct KeyScan {
     var trialBytes = 1 << 20
     /// A page of this size is accepted, whatever was expected.
     var bytesInAnyPage = 2 << 20
-    /// The server holds a bulk page in memory. Here, flow control limits how much of it is buffered.
+    /// Limits the server's memory for a bulk page. The client buffers only as much as flow control lets through.
     var bytesInBulkPage = 32 << 20
 
     /// The number of keys to aim for in a page's range: less than a full page, since the range's end is a guess.
@@ -44,11 +44,11 @@ package struct KeyScan {
     /// One page at a time, while the link is measured.
     case trial(bytes: Int, time: Duration)
     case stream(PageStream)
-    case severalPages([EarlyPage])
+    case prefetching([PrefetchedPage])
     case singlePages
   }
 
-  /// A page that is too large to be taken whole, and how much of it has arrived.
+  /// A page that is decoded in parts (a bulk page, or an unexpectedly large one), and how much of it has arrived.
   private struct LargePage {
     let stream: PageStream
     var firstKey: Data?
@@ -154,7 +154,7 @@ package struct KeyScan {
   /// Reads a page, and sizes the next one. Returns no keys if the scan has switched to another way of reading.
   private mutating func nextPage() async throws(EtcdError) -> [KeyValue] {
     request.range = ranges.next
-    let prefetched = takeEarlyPage()
+    let prefetched = takePrefetchedPage()
     if prefetched == nil, let keysInBulkPage, await openLargePage(limit: keysInBulkPage, window: limits.bytesAtOnce) {
       return []
     }
@@ -179,13 +179,13 @@ package struct KeyScan {
       let grown = isGrowthPaused ? Int(request.limit) : response.kvs.count * 8
       request.limit = Int64(max(1, min(pace.bytes / bytesPerKey, grown, limits.keysInPage)))
     }
-    ranges.move(past: response, reach: reach)
-    requestEarlyPages()
+    ranges.move(past: response, reach: targetKeysInRange)
+    prefetchPages()
     return response.kvs
   }
 
   /// The number of keys that the range of a page should have.
-  private var reach: Int {
+  private var targetKeysInRange: Int {
     if etcd.isKine { return Kine.reach }
     let fitting = keysInBulkPage.map { $0 * 4 / 5 } ?? Pace.bounds.upperBound / bytesPerKey
     return min(max(1024, fitting), limits.keysInRange)
@@ -200,7 +200,7 @@ package struct KeyScan {
     request.limit > 1 ? max(limits.bytesInAnyPage, 2 * Int(request.limit) * bytesPerKey) : nil
   }
 
-  private var canReadMoreSlowly: Bool {
+  private var canAdaptToSlowLink: Bool {
     request.limit > 1 || (request.limit == 1 && slowLinkReader == nil && etcd.remoteReader != nil)
   }
 
@@ -221,14 +221,14 @@ package struct KeyScan {
           request.revision = 0
           isCountValid = false
           afterCompaction()
-        } else if error.is(.compacted), let later = await revisionWithSameRest() {
+        } else if error.is(.compacted), let later = await newestRevisionIfRestIsUnchanged() {
           request.revision = later
         } else if request.limit > 1, error.isTooLarge {
-          if await openLargePage() { return nil }
+          if await retryAsLargePage() { return nil }
           // Pause the growth, except after a remote scan's first page: its later pages can be taken in parts.
           if header != nil || etcd.remoteReader == nil { growthResumesAt = returnedCount + Int(request.limit) }
           request.limit = max(1, request.limit / 16)
-        } else if canReadMoreSlowly, await etcd.suggestsSmallerRead(after: error) {
+        } else if canAdaptToSlowLink, await etcd.suggestsSmallerRead(after: error) {
           request.limit = max(1, request.limit / 16)
           slowLinkReader = etcd.remoteReader
         } else {
@@ -239,7 +239,7 @@ package struct KeyScan {
   }
 
   /// The newest revision, if no unread key has been written or deleted since the scan began.
-  private func revisionWithSameRest() async -> Int64? {
+  private func newestRevisionIfRestIsUnchanged() async -> Int64? {
     // etcd counts keys before it filters them, so `kvs` reveals writes and `count` reveals deletions.
     let probe = RangeRequest(ranges.rest) {
       $0.minModRevision = revision + 1
@@ -255,7 +255,7 @@ package struct KeyScan {
   // MARK: A large page
 
   /// Requests the current page again, to be decoded in parts. Returns false if that is not possible.
-  private mutating func openLargePage() async -> Bool {
+  private mutating func retryAsLargePage() async -> Bool {
     await openLargePage(limit: Int(request.limit), window: 2 * pace.bytes)
   }
 
@@ -278,14 +278,15 @@ package struct KeyScan {
     page.firstKey = page.firstKey ?? part.kvs.first?.key
     page.keyCount += part.kvs.count
     page.size += Self.size(of: part)
-    if !part.kvs.isEmpty || !part.more { ranges.move(past: part, reach: reach) }
+    if !part.kvs.isEmpty || !part.more { ranges.move(past: part, reach: targetKeysInRange) }
     if !part.hasHeader {  // Only the last part has a header.
       largePage = page
     } else if let firstKey = page.firstKey {
       bytesPerKey = page.size / page.keyCount
       request.limit = min(request.limit, Int64(max(1, pace.bytes / bytesPerKey)))
       if part.more {
-        ranges.narrow(afterPageFrom: [UInt8](firstKey), keyCount: page.keyCount, of: Int(part.count), reach: reach)
+        ranges.narrow(
+          afterPageFrom: [UInt8](firstKey), keyCount: page.keyCount, of: Int(part.count), reach: targetKeysInRange)
       }
     }
     return part.kvs
@@ -300,7 +301,7 @@ package struct KeyScan {
     guard let reader = etcd.remoteReader else { return mode = .singlePages }
     let rest = RangeRequest(ranges.rest, at: request.revision) { $0.keysOnly = request.keysOnly }
     let stream = await PageStream(rest, window: limits.bytesAtOnce, from: reader)
-    mode = stream.map(Mode.stream) ?? .severalPages([])
+    mode = stream.map(Mode.stream) ?? .prefetching([])
   }
 
   private mutating func nextPart(of stream: PageStream) async -> [KeyValue] {
@@ -315,33 +316,33 @@ package struct KeyScan {
 
   /// The size of a bulk page; nil unless values are so large that it carries more than several ordinary pages.
   private var keysInBulkPage: Int? {
-    guard case .severalPages = mode, limits.keysInPage * bytesPerKey >= limits.bytesInBulkPage / 2 else { return nil }
+    guard case .prefetching = mode, limits.keysInPage * bytesPerKey >= limits.bytesInBulkPage / 2 else { return nil }
     return max(1, min(limits.bytesInBulkPage / bytesPerKey, limits.keysInPage))
   }
 
-  private mutating func requestEarlyPages() {
-    guard case .severalPages(let pages) = mode, keysInBulkPage == nil else { return }
+  private mutating func prefetchPages() {
+    guard case .prefetching(let pages) = mode, keysInBulkPage == nil else { return }
     let fitting = limits.bytesAtOnce / max(1, Int(request.limit) * bytesPerKey)
-    mode = .severalPages(
+    mode = .prefetching(
       ranges.upcoming(min(fitting, limits.pagesAtOnce)).map { [request, etcd, pageBytesMax] range in
         var request = request
         request.range = range
-        return pages.first { $0.range == range } ?? EarlyPage(request, atMost: pageBytesMax, on: etcd)
+        return pages.first { $0.range == range } ?? PrefetchedPage(request, atMost: pageBytesMax, on: etcd)
       })
   }
 
-  private mutating func takeEarlyPage() -> EarlyPage? {
-    guard case .severalPages(let pages) = mode, let page = pages.first, page.range == ranges.next else { return nil }
-    mode = .severalPages(Array(pages.dropFirst()))
+  private mutating func takePrefetchedPage() -> PrefetchedPage? {
+    guard case .prefetching(let pages) = mode, let page = pages.first, page.range == ranges.next else { return nil }
+    mode = .prefetching(Array(pages.dropFirst()))
     return page
   }
 
   /// Waits for a prefetched page. Returns nil if the page has to be read again, in parts or as smaller pages.
-  private mutating func answer(of page: EarlyPage) async -> Page? {
+  private mutating func answer(of page: PrefetchedPage) async -> Page? {
     do {
       return try await page.answer()
     } catch {
-      if error.isTooLarge, await openLargePage() { return nil }
+      if error.isTooLarge, await retryAsLargePage() { return nil }
       fallBackToSinglePages()
       return nil
     }

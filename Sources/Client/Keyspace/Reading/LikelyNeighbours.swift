@@ -1,6 +1,6 @@
 import Essentials
 
-/// Guesses how the names after a directory begin, so that ``DirectoryLister`` can look for many at once. A wrong
+/// Guesses the prefixes of a directory's next siblings, so that ``DirectoryLister`` can look for many at once. A wrong
 /// guess only costs a request.
 ///
 ///     previous entry   directory    beginnings

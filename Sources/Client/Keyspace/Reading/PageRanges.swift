@@ -32,8 +32,8 @@ struct PageRanges {
   private var guess: Guess?
   /// The ranges after ``next`` that ``upcoming(_:)`` has returned, in order. The first need not adjoin ``next``.
   private var prefetched: [(start: Data, guess: Guess)] = []
-  /// The newest guess, if the one before it has found keys.
-  private var trend: Guess?
+  /// The guess whose step ``upcoming(_:)`` repeats: the newest one, provided that the one before it found keys.
+  private var extrapolatedGuess: Guess?
   private var lastKey: [UInt8] = []
   /// The positions at which keys were seen to differ.
   private var forks: Set<Int> = []
@@ -53,8 +53,8 @@ struct PageRanges {
 
   /// Returns up to `count` ranges for prefetching, starting with ``next``. Each will become ``next`` in turn.
   mutating func upcoming(_ count: Int) -> [KeyRange] {
-    while prefetched.count < count - 1, let trend, let from = prefetched.last?.guess.end ?? guess?.end,
-      from.count == trend.position + 1, let following = makeGuess(from: from, step: trend.step),
+    while prefetched.count < count - 1, let extrapolatedGuess, let from = prefetched.last?.guess.end ?? guess?.end,
+      from.count == extrapolatedGuess.position + 1, let following = makeGuess(from: from, step: extrapolatedGuess.step),
       from.lexicographicallyPrecedes(following.end)
     {
       prefetched.append((from, following))
@@ -62,10 +62,10 @@ struct PageRanges {
     return isAtEnd ? [] : [next] + prefetched.map { KeyRange(key: $0.start, end: $0.guess.end) }
   }
 
-  /// - Parameter reach: the number of keys that a range should have. Counting them must cost more than a call.
+  /// - Parameter reach: the target number of keys in a range, large enough that counting them costs more than a call.
   mutating func move(past response: RangeResponse, reach: Int) {
     guard let first = response.kvs.first.map({ [UInt8]($0.key) }), let last = response.kvs.last.map({ [UInt8]($0.key) })
-    else { return passEnd(reach: reach) }
+    else { return advanceToNextRange(reach: reach) }
     let fork = Self.sharedLength(first, last)
     if !lastKey.isEmpty { forks.insert(Self.sharedLength(lastKey, first)) }
     if first != last { forks.insert(fork) }
@@ -73,7 +73,7 @@ struct PageRanges {
     lastKey = last
     backtrackLength = 1
     guess?.keyCount += response.kvs.count
-    guard response.more else { return passEnd(reach: reach) }
+    guard response.more else { return advanceToNextRange(reach: reach) }
     start = Data(last + [0])
     narrow(afterPageFrom: first, keyCount: response.kvs.count, of: Int(response.count), reach: reach)
   }
@@ -82,7 +82,7 @@ struct PageRanges {
   /// the last part, which has the range's `total`.
   mutating func narrow(afterPageFrom first: [UInt8], keyCount: Int, of total: Int, reach: Int) {
     guard first.lexicographicallyPrecedes(lastKey), total - keyCount > 2 * reach else { return }
-    trend = nil
+    extrapolatedGuess = nil
     let fork = Self.sharedLength(first, lastKey)
     let stepsInPage = alphabets[fork].count { $0 <= lastKey[fork] && (fork == first.count || $0 > first[fork]) }
     let closer = makeGuess(afterLastKeyAt: fork, step: stepsInPage * reach / keyCount)
@@ -90,17 +90,17 @@ struct PageRanges {
   }
 
   /// Moves past the exhausted range, and guesses the next end. A range that was prefetched takes precedence.
-  private mutating func passEnd(reach: Int) {
+  private mutating func advanceToNextRange(reach: Int) {
     guard let passed = guess else { return isAtEnd = true }
     start = passed.end
-    trend = nil
+    extrapolatedGuess = nil
     let endsAtSteppedByte = start.count == passed.position + 1
     if endsAtSteppedByte {
       if passed.keyCount == 0 {
         guess = makeGuess(toEndOf: start.dropLast())
       } else {
         guess = makeGuess(from: start, step: passed.step * reach / passed.keyCount)
-        trend = guess
+        extrapolatedGuess = guess
       }
     }
     // While the guessed range is empty, step a byte further to the left.
@@ -129,7 +129,7 @@ struct PageRanges {
   }
 
   private func makeGuess(toEndOf prefix: Data) -> Guess? {
-    checked(Guess(end: KeyRange.end(ofPrefix: Data(prefix)), position: prefix.count))
+    ifWithinWhole(Guess(end: KeyRange.end(ofPrefix: Data(prefix)), position: prefix.count))
   }
 
   /// Adds `step` to the last byte, with carry. The carry stops at the first position at which keys differ.
@@ -150,10 +150,10 @@ struct PageRanges {
     let end =
       bytes[position] > 0xff
       ? KeyRange.end(ofPrefix: Data(bytes[..<position].map(UInt8.init))) : Data(bytes.map(UInt8.init))
-    return checked(Guess(end: end, position: bytes.count - 1, step: step))
+    return ifWithinWhole(Guess(end: end, position: bytes.count - 1, step: step))
   }
 
-  private func checked(_ guess: Guess) -> Guess? {
+  private func ifWithinWhole(_ guess: Guess) -> Guess? {
     guess.end != KeyRange.all.end && whole.contains(guess.end) ? guess : nil
   }
 
@@ -174,13 +174,13 @@ private struct Alphabets {
     for index in Array(stride(from: 0, to: page.count, by: 1 + page.count / 32)) + [page.count - 1] {
       for (position, byte) in page[index].key.prefix(min(fork + 4, 256)).enumerated() {
         if position == seen.count { seen.append([]) }
-        if !seen[position].contains(byte) { seen[position].formUnion(Self.kind(of: byte)) }
+        if !seen[position].contains(byte) { seen[position].formUnion(Self.characterClass(of: byte)) }
       }
     }
   }
 
   /// A digit stands for all digits. A letter stands for all letters, unless it may be a hexadecimal digit.
-  private static func kind(of byte: UInt8) -> ClosedRange<UInt8> {
+  private static func characterClass(of byte: UInt8) -> ClosedRange<UInt8> {
     switch byte {
     case UInt8(ascii: "0")...UInt8(ascii: "9"): UInt8(ascii: "0")...UInt8(ascii: "9")
     case UInt8(ascii: "g")...UInt8(ascii: "z"): UInt8(ascii: "a")...UInt8(ascii: "z")

@@ -1,7 +1,7 @@
 import EtcdAPI
 
 /// A page that is requested before a scan needs it. The request is cancelled when the scan drops it.
-final class EarlyPage: Sendable {
+final class PrefetchedPage: Sendable {
   let range: KeyRange
   private let task: Task<Result<(response: RangeResponse, time: Duration), EtcdError>, Never>
 

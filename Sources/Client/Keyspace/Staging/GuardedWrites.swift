@@ -5,7 +5,7 @@ import EtcdAPI
 ///
 ///     read              conditions
 ///     a key             mod(key) = the revision that was seen, or 0
-///     a range           mod(range) <= start, against new and changed keys; one for each key, against deletions
+///     a range           mod(range) <= start, to detect puts; and mod(key) for each of its keys, to detect deletions
 package struct GuardedWrites: Sendable {
   package enum Failure: Error {
     /// Something that was read has changed. Carries the changed key, if it could be identified.
@@ -32,7 +32,7 @@ package struct GuardedWrites: Sendable {
 
   init(of overlay: inout Overlay, rights: Rights) async throws(EtcdError) {
     start = overlay.start
-    mayNest = !rights.isUnknown  // Older releases skip permission checks when nested, so the client must do them.
+    mayNest = !rights.isUnknown  // Nest only with known rights, because older releases don't check nested requests.
     // Skip keys that were created and deleted again. Deleting a key loads it, so `old` is reliable here.
     operations = overlay.changes.filter { $0.old != nil || $0.new != nil }.map(\.operation)
     let ranges = Self.merged(overlay.reads)

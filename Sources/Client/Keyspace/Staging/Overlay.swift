@@ -14,7 +14,7 @@ struct Overlay: Sendable {
     /// The new pair; nil for a deletion. Its `createRevision` and `version` reflect only the overlay's writes.
     var kv: KeyValue?
     /// True if the key has been deleted since the start, so that the store's creation and version don't count.
-    var isDetached: Bool
+    var wasDeleted: Bool
   }
 
   let base: any Etcd
@@ -55,7 +55,7 @@ struct Overlay: Sendable {
   /// The state of a key with the overlay's writes up to `revision` applied. The key must have been loaded.
   private func pair(of key: Data, at revision: Int64 = .max) -> KeyValue? {
     guard let write = writes[key]?.last(where: { $0.revision <= revision }) else { return storedPair(of: key) }
-    guard !write.isDetached, var kv = write.kv, let old = storedPair(of: key) else { return write.kv }
+    guard !write.wasDeleted, var kv = write.kv, let old = storedPair(of: key) else { return write.kv }
     kv.createRevision = old.createRevision
     kv.version = old.version + kv.version
     return kv
@@ -134,7 +134,7 @@ struct Overlay: Sendable {
     }
     if !written.isEmpty { header.revision += 1 }
     response.header = header
-    response.responses = response.ownResponses
+    response.responses = response.flattenedResponses
     return response
   }
 
@@ -175,7 +175,7 @@ struct Overlay: Sendable {
     let last = writes[key]?.last
     let revision = header.revision + 1
     if last == nil { keys.insert(key) }
-    var write = Write(revision: revision, kv: kv, isDetached: kv == nil || last?.isDetached == true)
+    var write = Write(revision: revision, kv: kv, wasDeleted: kv == nil || last?.wasDeleted == true)
     write.kv?.createRevision = last?.kv?.createRevision ?? revision
     write.kv?.modRevision = revision
     write.kv?.version = (last?.kv?.version ?? 0) + 1
@@ -213,7 +213,7 @@ struct Overlay: Sendable {
       case .requestPut(let put):
         if put.ignoreLease, put.lease != 0 { throw .leaseProvided }
         if !puts.insert(HashedKey(put.key)).inserted { throw .duplicateKey }
-      // etcd takes the end "\0" literally here, so such a range overlaps nothing.
+      // Skip open-ended deletions, because etcd's overlap check takes their end "\0" literally and finds no overlap.
       case .requestDeleteRange(let deletion) where deletion.rangeEnd != KeyRange.all.end:
         deletions.append(deletion.range)
       default: break

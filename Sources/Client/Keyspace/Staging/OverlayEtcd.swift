@@ -127,7 +127,7 @@ package final class OverlayEtcd: EtcdWrapper {
   // MARK: Results
 
   /// Like `withOverlay`, but explains a compaction error, since the user never asked for an old revision.
-  private func finish<Result>(
+  private func withOverlayExplainingCompaction<Result>(
     _ body: (inout Overlay) async throws(EtcdError) -> Result
   ) async throws(EtcdError) -> Result {
     do throws(EtcdError) {
@@ -144,7 +144,7 @@ package final class OverlayEtcd: EtcdWrapper {
     -> (changes: [KeyChange], rewrittenCount: Int, revisions: (old: Int64, new: Int64))
   {
     guard await hasWritten else { return ([], 0, (0, 0)) }
-    return try await finish { overlay async throws(EtcdError) in
+    return try await withOverlayExplainingCompaction { overlay async throws(EtcdError) in
       try await overlay.load(overlay.keys.all)
       let changes = overlay.changes
       let rewrittenCount = changes.count { $0.isNone && $0.new != nil }
@@ -157,7 +157,7 @@ package final class OverlayEtcd: EtcdWrapper {
     guard await hasWritten else { return nil }
     // Read the rights again, because the roles may have changed while the script ran.
     let rights = try await Rights(of: user, on: base)
-    let writes = try await finish { overlay async throws(EtcdError) in
+    let writes = try await withOverlayExplainingCompaction { overlay async throws(EtcdError) in
       try await GuardedWrites(of: &overlay, rights: rights)
     }
     return writes.count == 0 ? nil : writes

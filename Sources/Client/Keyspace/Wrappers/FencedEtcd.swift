@@ -59,10 +59,10 @@ package struct FencedEtcd: EtcdWrapper {
     switch request {
     case let put as PutRequest:
       let response = try await send(.with { $0.success = [.with { $0.requestPut = put }] })
-      return response.ownResponses[0].responsePut as! Response
+      return response.flattenedResponses[0].responsePut as! Response
     case let deletion as DeleteRangeRequest:
       let response = try await send(.with { $0.success = [.with { $0.requestDeleteRange = deletion }] })
-      return response.ownResponses[0].responseDeleteRange as! Response
+      return response.flattenedResponses[0].responseDeleteRange as! Response
     // Revoking is always allowed, so that the remaining locks can be released after one is lost.
     case is LeaseRevokeRequest: return try await base.call(rpc, request, at: endpoint)
     // A lost lock makes the failure branch run, so the lock conditions can be added only if that branch doesn't write.
@@ -85,7 +85,7 @@ package struct FencedEtcd: EtcdWrapper {
 
 extension TxnResponse {
   /// All responses, with nested transactions flattened. Puts and deletions get the header they would have had alone.
-  var ownResponses: [ResponseOp] {
+  var flattenedResponses: [ResponseOp] {
     responses.flatMap { operation in
       var operation = operation
       switch operation.response {
@@ -93,7 +93,7 @@ extension TxnResponse {
       case .responseDeleteRange: operation.responseDeleteRange.header = header
       case .responseTxn(var nested):
         nested.header = header
-        return nested.ownResponses
+        return nested.flattenedResponses
       default: break
       }
       return [operation]

@@ -64,7 +64,7 @@ package final class PermittedEtcd: EtcdWrapper {
 }
 
 extension Etcd {
-  /// The keys that a user may read, in order and without overlaps. etcd lets all users see their own roles.
+  /// The keys that a user may read, in order and without overlaps. Any user may ask this about themselves.
   package func readableRanges(of user: String) async throws(EtcdError) -> [KeyRange] {
     try await permissions(of: user).readableRanges
   }

@@ -93,7 +93,8 @@ package struct ChangeWriter: Sendable {
       try await flush()
     }
     pending.add(step)
-    for (run, change) in step.changes.enumerated() { pendingKeys.insert(change.key, inRun: run) }
+    // The steps' first keys usually form one ascending run, and their second keys another.
+    for (index, change) in step.changes.enumerated() { pendingKeys.insert(change.key, inRun: index) }
   }
 
   /// Writes all steps that were added.
@@ -108,13 +109,13 @@ package struct ChangeWriter: Sendable {
       rest = try await send([whole])[...]
     }
     while !rest.isEmpty {
-      let stepsToRetry = try await send(batches(from: &rest))
+      let stepsToRetry = try await send(takeBatches(from: &rest))
       rest.insert(contentsOf: stepsToRetry, at: rest.startIndex)
     }
   }
 
   /// Removes and returns the batches to send concurrently. The very first is sent alone, to find the server's limits.
-  private func batches(from steps: inout ArraySlice<ChangeSet.Step>) -> [Batch] {
+  private func takeBatches(from steps: inout ArraySlice<ChangeSet.Step>) -> [Batch] {
     var batches: [Batch] = []
     var room = pace.bytes
     // One batch may fail while the others succeed, so final steps don't travel with earlier ones.
@@ -138,12 +139,12 @@ package struct ChangeWriter: Sendable {
     try Task.checkCancellation()
     let start = ContinuousClock.now
     let size = batches.reduce(0) { $0 + $1.size }
-    let isUpload = waitsForUploads && size > Pace.bounds.lowerBound
+    let extendsTimeout = waitsForUploads && size > Pace.bounds.lowerBound
     let answers = await askAll(batches) { [etcd] batch -> Result<TxnResponse, EtcdError> in
       @Sendable func write() async throws(EtcdError) -> TxnResponse {
         try await etcd.txn(etcd.isKine ? batch.requestForKine : batch.request)
       }
-      guard isUpload else { return await uncancelledOutcome(of: write) }
+      guard extendsTimeout else { return await uncancelledOutcome(of: write) }
       return await CommandTimeout.$excludesUpload.withValue(true) { await outcome(of: write) }
     }
     var stepsToRetry: [ChangeSet.Step] = []

@@ -3,8 +3,8 @@ import EtcdAPI
 extension Etcd {
   /// Sends a transaction, and nests it if it has too many operations or conditions.
   ///
-  /// The flat form is always tried first, so that etcd checks its quota, which it does before counting operations.
-  /// Before 3.5.33, 3.6.14 and 3.7.1, etcd doesn't count nested puts against the quota.
+  /// The flat form is always tried first, because etcd checks the quota even for a request with too many operations,
+  /// whereas releases before 3.5.33, 3.6.14 and 3.7.1 don't count nested puts against the quota.
   ///
   /// - Parameter limit: the assumed `--max-txn-ops`, or nil to forbid nesting. Pass nil unless the caller has checked
   ///   the user's ``Rights``: etcd before 3.5.28 checks no permissions in nested transactions.

@@ -21,7 +21,7 @@ package final class Journal: Sendable {
     /// Writes are numbered consecutively as they are added. This is the serial number of the newest.
     var lastSerial = 0
     /// The last write for which an attempt was made to save the previous values.
-    var attemptedSerial = 0
+    var lastSaveAttemptSerial = 0
     /// The saved previous values, oldest first, each with the serial numbers of the writes that they belong to.
     var saved: [(serials: ClosedRange<Int>, values: PreviousValues)] = []
     var savedSize = 0
@@ -86,7 +86,7 @@ package final class Journal: Sendable {
   /// because during an outage that would delay every later command.
   package func savePreviousValues(from etcd: any Etcd) async throws -> Saving {
     let writes = state.withLock { state in
-      let attempted = exchange(&state.attemptedSerial, with: state.lastSerial)
+      let attempted = exchange(&state.lastSaveAttemptSerial, with: state.lastSerial)
       let writes = Array(state.writes.reversed().prefix { $0.serial > attempted })  // newest first
       // Drop the commits' own copies of the values. They move to `saved`, where they count toward the limit.
       for index in state.writes.indices.suffix(writes.count) {

@@ -28,8 +28,9 @@ struct QuotaRoom: Sendable {
   /// Returns how many of the first operations fit into the allowance, at least one, and deducts their cost.
   mutating func take(from operations: ArraySlice<RequestOp>, on etcd: any Etcd) async -> Int {
     let costs = operations.map(\.quotaCost)
-    // Always check a batch with deletions (cost 0): during NOSPACE they succeed only if they are sent without puts.
-    let initialAllowance = costs.contains(0) ? 0 : Self.smallCost
+    // Check even a small batch if it has deletions, because during NOSPACE they succeed only if sent without puts.
+    let hasDeletions = costs.contains(0)
+    let initialAllowance = hasDeletions ? 0 : Self.smallCost
     if costs.count > 1, costs.reduce(0, +) > (allowance ?? initialAllowance) {
       // Use only half of the space, because the size that etcd reports lags behind its writes.
       allowance = await remainingBytes(on: etcd).map { $0 / 2 } ?? .max

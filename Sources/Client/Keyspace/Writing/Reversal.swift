@@ -52,7 +52,7 @@ package struct Reversal: Sendable {
     }
   }
 
-  /// Compares the newest commit with the cluster, whose history may have been replaced without anyone noticing.
+  /// Detects a replaced history by spot-checking one key of the newest commit. Returns nil if nothing differs.
   package func historyChange() async throws(EtcdError) -> HistoryChange? {
     guard let commit = commits.first else { return nil }
     var isSame = true
@@ -160,7 +160,7 @@ package struct Reversal: Sendable {
     if isPartial { return ChangeSet.Step(remark: .leftOut(key)) }
     if isUntouched { throw Refusal(key: key, reason: .leaseEnded) }
     if written.now != nil { throw Refusal(key: key, reason: .changed) }
-    // The key is gone. If a compaction hides its lease, report a deletion: lease 0 always exists.
+    // The key is gone: expired if its lease has ended, otherwise deleted. A lease lost to compaction counts as none.
     let lease = try await etcd.readablePair(key, at: written.revision)?.lease ?? 0
     let reason: Refusal.Reason = try await leases.contains(lease) ? .deleted : .expired
     throw Refusal(key: key, reason: reason)

@@ -55,7 +55,7 @@ package struct WriteQueue: Sendable {
       let result = await uncancelledOutcome { () async throws(EtcdError) in try await Self.send(batch, limit, etcd) }
       switch result {
       case .failure(let error) where batch.count > 1 && error.isRefusal:
-        // A nested batch has more than `limit` operations, so the count is capped to make the limit shrink.
+        // Cap the count that `shrink` halves, because half of a nested batch could still exceed `limit`.
         limits.shrink(after: error, operations: min(limit, batch.count), bytes: size)
         if !error.is(.tooManyOps) { window = batch.count / 2 }
         continue
@@ -74,18 +74,18 @@ package struct WriteQueue: Sendable {
   /// ``Rights``), so for a restricted user, only writes that every release checks are batched.
   private mutating func nextCount(on etcd: any Etcd) async -> Int {
     let limit = limits.operations
-    let checked = operations.prefix(limit).prefix { operation in
+    let serverChecked = operations.prefix(limit).prefix { operation in
       guard let put = operation.put else { return true }
       return !put.prevKv && (put.lease == 0 || permittedLeases.contains(put.lease))
     }
-    let checkedCount = max(1, checked.count)
-    if hasAllRights == nil, checkedCount < operations.count {
+    let serverCheckedCount = max(1, serverChecked.count)
+    if hasAllRights == nil, serverCheckedCount < operations.count {
       let rights = try? await Rights(of: nil, on: etcd)
       if case .all? = rights { hasAllRights = true } else { hasAllRights = false }
     }
-    // Each of two nesting levels gets half of the limit. Two top slots go to the first put and the group it splits.
+    // Nesting allows limit/2 groups of limit/2 writes. Reserve two: the first put stays ungrouped, and splits a group.
     let nestedCapacity = max(limit, (limit / 2 - 2) * (limit / 2))
-    let batchMax = min(window, hasAllRights == true ? nestedCapacity : checkedCount)
+    let batchMax = min(window, hasAllRights == true ? nestedCapacity : serverCheckedCount)
     return await quotaRoom.take(from: operations.prefix(batchMax), on: etcd)
   }
 
@@ -93,7 +93,7 @@ package struct WriteQueue: Sendable {
     -> [ResponseOp]
   {
     guard operations.count == 1 else {
-      return try await etcd.txn(operations: operations, nestingAbove: limit).ownResponses
+      return try await etcd.txn(operations: operations, nestingAbove: limit).flattenedResponses
     }
     var response = ResponseOp()
     if let put = operations[0].put {

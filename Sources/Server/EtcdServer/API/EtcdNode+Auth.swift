@@ -81,13 +81,13 @@ extension EtcdNode {
   public func authEnable(
     _ request: AuthEnableRequest, by caller: Caller, then: @escaping Completion<AuthEnableResponse>
   ) {
-    change(.authEnable, by: caller, AuthEnableResponse(), then)
+    proposeChange(.authEnable, by: caller, AuthEnableResponse(), then)
   }
 
   public func authDisable(
     _ request: AuthDisableRequest, by caller: Caller, then: @escaping Completion<AuthDisableResponse>
   ) {
-    change(.authDisable, by: caller, AuthDisableResponse(), then)
+    proposeChange(.authDisable, by: caller, AuthDisableResponse(), then)
   }
 
   public func userAdd(_ request: AuthUserAddRequest, by caller: Caller, then: @escaping Completion<AuthUserAddResponse>)
@@ -98,7 +98,7 @@ extension EtcdNode {
   public func userDelete(
     _ request: AuthUserDeleteRequest, by caller: Caller, then: @escaping Completion<AuthUserDeleteResponse>
   ) {
-    change(.userDelete(request), by: caller, AuthUserDeleteResponse(), then)
+    proposeChange(.userDelete(request), by: caller, AuthUserDeleteResponse(), then)
   }
 
   public func userChangePassword(
@@ -111,38 +111,38 @@ extension EtcdNode {
   public func userGrantRole(
     _ request: AuthUserGrantRoleRequest, by caller: Caller, then: @escaping Completion<AuthUserGrantRoleResponse>
   ) {
-    change(.userGrantRole(request), by: caller, AuthUserGrantRoleResponse(), then)
+    proposeChange(.userGrantRole(request), by: caller, AuthUserGrantRoleResponse(), then)
   }
 
   public func userRevokeRole(
     _ request: AuthUserRevokeRoleRequest, by caller: Caller, then: @escaping Completion<AuthUserRevokeRoleResponse>
   ) {
-    change(.userRevokeRole(request), by: caller, AuthUserRevokeRoleResponse(), then)
+    proposeChange(.userRevokeRole(request), by: caller, AuthUserRevokeRoleResponse(), then)
   }
 
   public func roleAdd(_ request: AuthRoleAddRequest, by caller: Caller, then: @escaping Completion<AuthRoleAddResponse>)
   {
-    change(.roleAdd(request), by: caller, AuthRoleAddResponse(), then)
+    proposeChange(.roleAdd(request), by: caller, AuthRoleAddResponse(), then)
   }
 
   public func roleDelete(
     _ request: AuthRoleDeleteRequest, by caller: Caller, then: @escaping Completion<AuthRoleDeleteResponse>
   ) {
-    change(.roleDelete(request), by: caller, AuthRoleDeleteResponse(), then)
+    proposeChange(.roleDelete(request), by: caller, AuthRoleDeleteResponse(), then)
   }
 
   public func roleGrantPermission(
     _ request: AuthRoleGrantPermissionRequest, by caller: Caller,
     then: @escaping Completion<AuthRoleGrantPermissionResponse>
   ) {
-    change(.roleGrantPermission(request), by: caller, AuthRoleGrantPermissionResponse(), then)
+    proposeChange(.roleGrantPermission(request), by: caller, AuthRoleGrantPermissionResponse(), then)
   }
 
   public func roleRevokePermission(
     _ request: AuthRoleRevokePermissionRequest, by caller: Caller,
     then: @escaping Completion<AuthRoleRevokePermissionResponse>
   ) {
-    change(.roleRevokePermission(request), by: caller, AuthRoleRevokePermissionResponse(), then)
+    proposeChange(.roleRevokePermission(request), by: caller, AuthRoleRevokePermissionResponse(), then)
   }
 
   // MARK: Reading
@@ -187,7 +187,7 @@ extension EtcdNode {
 
   // MARK: Helpers
 
-  private func change<Response: ResponseWithHeader>(
+  private func proposeChange<Response: ResponseWithHeader>(
     _ command: LogCommand, by caller: Caller, _ response: Response, _ then: @escaping Completion<Response>
   ) {
     propose(command, by: caller, then: then) { if case .acknowledged = $0 { response } else { nil } }
@@ -198,7 +198,7 @@ extension EtcdNode {
   ) {
     runtime.run(on: .passwords) { [self] in
       do throws(EtcdError) {
-        change(try command.hashingPassword(stateMachine.credentials.hash), by: caller, response, then)
+        proposeChange(try command.hashingPassword(stateMachine.credentials.hash), by: caller, response, then)
       } catch {
         then(.failure(error))
       }

@@ -6,7 +6,7 @@ extension EtcdNode {
   public func memberList(
     _ request: MemberListRequest, by caller: Caller, then: @escaping Completion<MemberListResponse>
   ) {
-    whenCurrent(isStaleFine: !request.linearizable, or: then) { [self] in
+    whenCurrent(allowsStale: !request.linearizable, or: then) { [self] in
       then(
         Result { () throws(EtcdError) in
           let state = try stateMachine.snapshot()
@@ -26,7 +26,7 @@ extension EtcdNode {
       member = Member(
         joiningAt: try Self.peerURLs(request.peerUrls), isLearner: request.isLearner, salt: nextID())
     } catch { return then(.failure(error)) }
-    change(.init(adding: member), by: caller, then: then) { state, changeCheck throws(EtcdError) in
+    proposeChange(.init(adding: member), by: caller, then: then) { state, changeCheck throws(EtcdError) in
       try state.checkAdministrator(caller)
       if !member.isLearner { try changeCheck.checkAdding() }
     } response: { members in
@@ -40,7 +40,7 @@ extension EtcdNode {
   public func memberRemove(
     _ request: MemberRemoveRequest, by caller: Caller, then: @escaping Completion<MemberRemoveResponse>
   ) {
-    change(.init(removing: request.id), by: caller, then: then) { state, changeCheck throws(EtcdError) in
+    proposeChange(.init(removing: request.id), by: caller, then: then) { state, changeCheck throws(EtcdError) in
       try state.checkAdministrator(caller)
       try changeCheck.checkRemoving(request.id)
     } response: { members in
@@ -60,7 +60,7 @@ extension EtcdNode {
     }
     // Carry the learner flag over, because etcd 3.5 treats a learner as a voter after an update without it.
     member.isLearner = stateMachine.membership[request.id]?.isLearner ?? false
-    change(.init(updating: member), by: caller, then: then) { state, _ throws(EtcdError) in
+    proposeChange(.init(updating: member), by: caller, then: then) { state, _ throws(EtcdError) in
       try state.checkAdministrator(caller)
     } response: { members in
       var response = MemberUpdateResponse()
@@ -99,7 +99,8 @@ extension EtcdNode {
     }
     // Catch up first, because the learner may have just been added through another member.
     whenCurrent(or: countAndComplete) { [self] in
-      change(.init(promoting: request.id), by: caller, then: countAndComplete) { state, changeCheck throws(EtcdError) in
+      proposeChange(.init(promoting: request.id), by: caller, then: countAndComplete) {
+        state, changeCheck throws(EtcdError) in
         try state.checkAdministrator(caller)
         guard let member = state.membership[request.id] else { throw .memberNotFound }
         guard member.isLearner else { throw .memberNotLearner }
@@ -121,7 +122,7 @@ extension EtcdNode {
 
   /// Checks and proposes a membership change, and responds with the new member list. Conflicts with existing members
   /// are detected only when the change is applied, because this member's list may be out of date.
-  private func change<Response: ResponseWithHeader>(
+  private func proposeChange<Response: ResponseWithHeader>(
     _ change: RaftConfChange, by caller: Caller, then: @escaping Completion<Response>,
     check: (ClusterState, MembershipChangeCheck) throws(EtcdError) -> Void,
     response: @escaping @Sendable ([Member]) -> Response

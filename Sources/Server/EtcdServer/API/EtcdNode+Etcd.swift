@@ -27,7 +27,8 @@ extension EtcdNode: Etcd {
   }
 
   public func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
-    if replicator == nil, !Task.isCancelled { return try putInMemory(request) }
+    let isInMemory = replicator == nil
+    if isInMemory, !Task.isCancelled { return try putInMemory(request) }
     return try await answer { put(request, by: .root, then: $0) }
   }
 

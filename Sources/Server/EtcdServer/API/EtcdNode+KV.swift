@@ -25,7 +25,7 @@ extension EtcdNode {
       }
       then(result)
     }
-    whenCurrent(isStaleFine: request.serializable, or: measureAndComplete) { [self] in
+    whenCurrent(allowsStale: request.serializable, or: measureAndComplete) { [self] in
       if request.isCheap {
         answer(measureAndComplete) { () throws(EtcdError) in try stateMachine.find(request, by: caller) }
       } else {
@@ -44,7 +44,7 @@ extension EtcdNode {
   /// Applies a put synchronously. This is the fast path for scripts that fill an in-memory node.
   func putInMemory(_ request: PutRequest) throws(EtcdError) -> PutResponse {
     try check(request)
-    guard case .put(var response) = try carryOutInMemory(.put(request), by: .root).get() else {
+    guard case .put(var response) = try admitAndApplyInMemory(.put(request), by: .root).get() else {
       preconditionFailure("a put answers a put")
     }
     fill(&response.header)
@@ -81,7 +81,7 @@ extension EtcdNode {
         }
         then(result)
       }
-      whenCurrent(isStaleFine: request.isSerializable, or: measureAndComplete) { [self] in
+      whenCurrent(allowsStale: request.isSerializable, or: measureAndComplete) { [self] in
         answerInBackground(measureAndComplete) { [metrics] state throws(EtcdError) in
           let response = try state.readOnlyTxn(request, by: caller)
           metrics.count(request, response)

@@ -36,7 +36,7 @@ extension EtcdNode {
     } catch {
       return then(.failure(error))
     }
-    whenLeaseKnown(of: request.id, isRenewal: true, or: then) { [self] in
+    whenLeaseIsCurrent(of: request.id, isRenewal: true, or: then) { [self] in
       var response = LeaseKeepAliveResponse()
       response.id = request.id
       // Read the revision before renewing: clients may assume that the lease's keys existed at that revision.
@@ -91,7 +91,7 @@ extension EtcdNode {
     } catch {
       return then(.failure(error))
     }
-    whenLeaseKnown(of: request.id, or: then) { [self] in
+    whenLeaseIsCurrent(of: request.id, or: then) { [self] in
       guard case (var response, let state)? = stateMachine.timeToLive(request) else {
         // Only the leader tracks deadlines, so ask it. etcd reports a lease that is gone with a TTL of -1.
         var gone = LeaseTimeToLiveResponse()
@@ -115,16 +115,16 @@ extension EtcdNode {
     }
   }
 
-  /// Calls back once the leader's view of a lease can be trusted. A follower calls back at once.
+  /// Calls back once this leader's view of a lease is reliable. A follower calls back at once, as it asks the leader.
   ///
   /// The leader may not have applied the grant yet, because it is newly elected or another member was faster. And if
   /// its disk or process has hung, a new leader may have revoked the lease.
-  private func whenLeaseKnown<Response>(
+  private func whenLeaseIsCurrent<Response>(
     of id: Int64, isRenewal: Bool = false, or refused: @escaping Completion<Response>,
     _ then: @escaping @Sendable () -> Void
   ) {
-    guard let isKnown = stateMachine.leaderKnowsLease(id) else { return then() }
-    let timeSinceLastBatch = replicator?.timeSinceLastBatch ?? .zero
+    guard let isKnown = stateMachine.leaderKnowsLease(id) else { return then() }  // Nil on a follower.
+    let timeSinceLastBatch = replicator?.timeSinceLastBatch ?? .zero  // Grows while the Raft loop is stalled.
     let isResponsive = timeSinceLastBatch <= configuration.heartbeatInterval * 3
     if isKnown, isResponsive { return then() }
     // Allow more time during a long write. This is safe because a new leader takes one election timeout to be elected,

@@ -87,7 +87,7 @@ extension EtcdNode {
     NodeFunction(RPCs.roleRevokePermission, EtcdNode.roleRevokePermission(_:by:then:)),
   ]
 
-  /// The function for MemberPromote, which needs the caller's token besides the caller.
+  /// The function for MemberPromote, which needs the caller's auth token to forward the request to the leader.
   public static func memberPromote(
     withToken token: String?
   ) -> NodeFunction<MemberPromoteRequest, MemberPromoteResponse> {
@@ -107,7 +107,7 @@ extension EtcdNode {
     guard let function = functionsByRequest[ObjectIdentifier(Request.self)] else {
       preconditionFailure("\(rpc.path) has no function in this table")
     }
-    // A checked cast would take a tenth of the time of a put in memory.
+    // Skip the cast's check, because it would make an in-memory put about 10% slower.
     return unsafeDowncast(function, to: NodeFunction<Request, Response>.self)
   }
 }

@@ -32,7 +32,7 @@ extension EtcdNode {
     created.created = true
     created.watchID = id
     let watch = NodeWatch(node: self, entry: entry, watchID: id, isFragmented: request.fragment, first: created)
-    if request.progressNotify { watch.notifyOfProgress() }
+    if request.progressNotify { watch.scheduleProgressNotifications() }
     return watch
   }
 }

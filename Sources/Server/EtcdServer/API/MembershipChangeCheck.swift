@@ -4,7 +4,7 @@ import EtcdAPI
 /// `--strict-reconfig-check`.
 struct MembershipChangeCheck {
   /// How long a member must have been connected to count as healthy (etcd's HealthInterval).
-  static let steadyTime = Duration.seconds(5)
+  static let healthInterval = Duration.seconds(5)
 
   var members: [Member]
   var memberID: UInt64
@@ -17,7 +17,7 @@ struct MembershipChangeCheck {
   private func startedCount(_ members: [Member]) -> Int { members.count { !$0.name.isEmpty } }
 
   private var healthyVoterCount: Int {
-    voters.count { $0.id == memberID || (connectedTime($0.id) ?? .zero) >= Self.steadyTime }
+    voters.count { $0.id == memberID || (connectedTime($0.id) ?? .zero) >= Self.healthInterval }
   }
 
   /// Checks that the cluster keeps its quorum with one more voter, which counts as down until it has started.
@@ -38,7 +38,7 @@ struct MembershipChangeCheck {
     }
     let quorum = remainingVoters.count / 2 + 1
     if startedCount(remainingVoters) < quorum { throw notEnoughStarted }
-    // A member that is down doesn't count towards the current quorum.
+    // Allow removing a member that is down, because the cluster loses no healthy voter.
     if id != memberID && connectedTime(id) == nil { return }
     if healthyVoterCount - 1 < quorum { throw notEnoughHealthy }
   }
@@ -68,7 +68,7 @@ struct MembershipChangeCheck {
     .unhealthy.explained(
       cause: """
         only \(healthyVoterCount) of \(voters.count) members have been connected for at least \
-        \(Self.steadyTime.components.seconds) seconds
+        \(Self.healthInterval.components.seconds) seconds
         """,
       remedy: "start any members that are down, then wait a few seconds and try again")
   }

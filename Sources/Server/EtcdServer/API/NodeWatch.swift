@@ -150,7 +150,7 @@ public final class NodeWatch: Sendable {
   }
 
   /// Requests progress whenever there were no events for a while, for as long as the watch is open.
-  func notifyOfProgress() {
+  func scheduleProgressNotifications() {
     node.runtime.after(node.configuration.progressNotifyInterval) { [weak self] in
       guard let self else { return }
       let begun = node.now
@@ -161,7 +161,7 @@ public final class NodeWatch: Sendable {
       if isEnded { return }
       if !hadEvents { requestProgress() }
       node.metrics.watchProgressTime.observe(node.now - begun)
-      notifyOfProgress()
+      scheduleProgressNotifications()
     }
   }
 

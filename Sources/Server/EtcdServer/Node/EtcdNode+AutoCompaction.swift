@@ -4,10 +4,10 @@ extension EtcdNode {
   /// Compacts the history from time to time, by the configured rule.
   func beginAutoCompaction(_ mode: AutoCompaction) {
     guard let schedule = CompactionSchedule(mode, at: now, revision: revision) else { return }
-    wait(for: schedule)
+    scheduleNextCheck(for: schedule)
   }
 
-  private func wait(for schedule: CompactionSchedule) {
+  private func scheduleNextCheck(for schedule: CompactionSchedule) {
     runtime.after(schedule.interval) { [weak self] in
       self?.compactIfDue(schedule)
     }
@@ -16,7 +16,7 @@ extension EtcdNode {
   private func compactIfDue(_ schedule: CompactionSchedule) {
     var schedule = schedule
     if stateMachine.isClosed { return }
-    guard let target = schedule.due(at: now, revision: revision) else { return wait(for: schedule) }
+    guard let target = schedule.due(at: now, revision: revision) else { return scheduleNextCheck(for: schedule) }
     logger.info("starting auto compaction", metadata: ["revision": "\(target)"])
     let begun = now
     var request = CompactionRequest()
@@ -36,7 +36,7 @@ extension EtcdNode {
         logger.info(
           "completed auto compaction", metadata: ["revision": "\(target)", "took": "\(now - begun)"])
       }
-      wait(for: schedule)
+      scheduleNextCheck(for: schedule)
     }
   }
 }

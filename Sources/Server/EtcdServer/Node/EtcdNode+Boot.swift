@@ -68,15 +68,14 @@ extension EtcdNode {
 
   /// Begins to take part in the cluster. Before this call, only `--force-new-cluster` changes an existing directory.
   public func start() throws(EtcdError) {
-    try checkReachability()
+    try refusePeersWithoutNetwork()
     if let failure = try replicator?.start(with: links) { serveReadOnly(because: failure) }
     // Check again: starting commits the last entries of the log, which may add a member.
-    try checkReachability()
+    try refusePeersWithoutNetwork()
     beginDuties()
   }
 
-  /// Refuses a node that has other members, but no network.
-  private func checkReachability() throws(EtcdError) {
+  private func refusePeersWithoutNetwork() throws(EtcdError) {
     let members = stateMachine.membership.members
     guard links == nil, members.map(\.id) != [memberID] else { return }
     throw EtcdError(
@@ -129,8 +128,8 @@ extension EtcdNode {
     let identity = recovered.identity
     var log = recovered
     var initialEntries: [RaftEntry] = []
-    // An empty log may also belong to a joining member that stopped before it received any entries, and which must not
-    // begin a cluster of its own. Such a member's stored identity differs from the configured one.
+    // Begin a cluster only if the stored identity is the configured one. Otherwise, the empty log belongs to a joining
+    // member that stopped before it received any entries.
     if recovered.isFresh, try configuration.identity == identity {
       initialEntries = log.beginCluster(of: configuration.initialMembers)
     }
@@ -174,21 +173,21 @@ extension EtcdNode {
     stateMachine.resumeSweep()
     beginLeaseCheckpoints()
     beginAutoCompaction(configuration.autoCompaction)
-    // Without other members, only checkpoints need the clock.
-    if replicator != nil { tick(every: links == nil ? .seconds(1) : configuration.heartbeatInterval) }
+    // Tick slowly without other members, because only checkpoints then need the clock.
+    if replicator != nil { startTicking(every: links == nil ? .seconds(1) : configuration.heartbeatInterval) }
     if links != nil {
-      awaitFirstLeader()
+      openToClientsIfNoLeaderAppears()
       beginCorruptChecks()
       if hasRemoved(memberID) { stopAfterRemoval() }
     }
   }
 
   /// Drives the replicator's clock for as long as the node runs.
-  private func tick(every interval: Duration) {
+  private func startTicking(every interval: Duration) {
     runtime.after(interval) { [weak self] in
       guard let self, !stateMachine.isClosed else { return }
       replicator?.tick()
-      tick(every: interval)
+      startTicking(every: interval)
     }
   }
 }

@@ -37,7 +37,7 @@ extension EtcdNode {
       if current.isEmpty && !areAllKnown && now < deadline {
         return askForVersions(after: Self.startInterval, awaitingAllUntil: deadline)
       }
-      // Until the version is decided, assume that no member runs etcd 3.4 if none of those that answered does.
+      // Until the version is decided, rule out etcd 3.4 if all members that answered run 3.5 or later.
       let isUndecided = current.isEmpty || MinorVersion(current) == Self.undecidedVersion
       if isUndecided && knownVersions.allSatisfy({ $0 >= .etcd35 }) {
         stateMachine.excludeEtcd34()

@@ -32,12 +32,11 @@ extension EtcdNode {
       applied: position.index, lastIndex: position.index, commitsAlone: true, progress: [])
   }
 
-  /// Reacts to a notice of the replicator.
   func follow(_ notice: Replicator.Notice) {
     switch notice {
     case .status(let previous, let current): updateLeadership(from: previous, to: current)
     case .leaseExpiry(let time): scheduleExpiry(at: time)
-    case .installedSnapshot: catchUpAgain()
+    case .installedSnapshot: resetCatchUp()
     case .removed: stopAfterRemoval()
     case .directoryLoss(let loss): record(directoryLoss: loss)
     case .failed(let error): fail(with: error)

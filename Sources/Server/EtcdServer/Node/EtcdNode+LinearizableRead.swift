@@ -4,12 +4,13 @@ extension EtcdNode {
   /// Waits until the state has everything that was acknowledged before this call, on any member.
   ///
   /// - Parameters:
-  ///   - isStaleFine: whether the current state is good enough, as for etcd's serializable reads.
+  ///   - allowsStale: whether the current state is good enough, as for etcd's serializable reads.
   ///   - refused: called instead of `then`, with the error, if the state can't be confirmed as recent enough.
   func whenCurrent<Response>(
-    isStaleFine: Bool = false, or refused: @escaping Completion<Response>, _ then: @escaping @Sendable () -> Void
+    allowsStale: Bool = false, or refused: @escaping Completion<Response>, _ then: @escaping @Sendable () -> Void
   ) {
-    guard !isStaleFine, let replicator, !stateMachine.commitsAlone else { return then() }
+    // Don't wait on an in-memory node or a sole voter, whose state is always current.
+    guard !allowsStale, let replicator, !stateMachine.commitsAlone else { return then() }
     replicator.read { error in
       if let error { refused(.failure(error)) } else { then() }
     }

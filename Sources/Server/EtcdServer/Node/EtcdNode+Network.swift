@@ -34,8 +34,8 @@ extension EtcdNode: NetworkNode {
     case .hashKV(let revision):
       var request = HashKVRequest()
       request.revision = revision
-      // Use the hashes cached at compactions only if the compaction hash check is enabled. The other corruption checks
-      // would ignore a cached hash, because its compact revision is outdated.
+      // Answer from the hashes cached at compactions only if the compaction hash check is enabled. The other corruption
+      // checks need a fresh hash, because they compare only hashes with the current compact revision.
       hashKV(request, by: .root, usesCache: configuration.compactionHashInterval != nil) {
         then($0.map { .hashKV($0) })
       }

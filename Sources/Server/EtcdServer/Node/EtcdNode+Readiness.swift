@@ -75,11 +75,11 @@ extension EtcdNode {
     }
   }
 
-  private func catchUpLater() { runtime.after(.seconds(1)) { [weak self] in self?.catchUpAgain() } }
+  private func catchUpLater() { runtime.after(.seconds(1)) { [weak self] in self?.resetCatchUp() } }
 
   /// Makes the next status update restart ``catchUp()``, unless the member is ready. Call it after installing a
   /// snapshot, which may contain the entry that ``publish()`` is still waiting for.
-  func catchUpAgain() {
+  func resetCatchUp() {
     duties.withLock { if $0.readiness.stage == .catchingUp { $0.readiness.stage = .behind } }
   }
 
@@ -107,12 +107,12 @@ extension EtcdNode {
 
   /// Lets clients connect if no leader is found. A member that has never been part of the cluster waits, because it has
   /// no data yet.
-  func awaitFirstLeader() {
+  func openToClientsIfNoLeaderAppears() {
     runtime.after(Self.leaderTimeout) { [weak self] in
       guard let self, !stateMachine.isClosed, !duties.withLock({ $0.readiness.isOpenToClients })
       else { return }
       guard raftStatus.leader == 0, stateMachine.hasTakenPart else {
-        return awaitFirstLeader()
+        return openToClientsIfNoLeaderAppears()
       }
       logger.warning(
         "found no leader; serving only this member's local data",

@@ -48,7 +48,7 @@ extension EtcdNode: StorageFailureSource {
       remedy: "move the file back. If it is gone and the node doesn't start, see `help recovery`")
     duties.withLock { duties in
       duties.failure = failure
-      duties.isReadOnly = false  // This failure replaces any from starting on a full disk.
+      duties.isReadOnly = false  // Otherwise, this failure would be reported as `isSinceStart`.
     }
   }
 

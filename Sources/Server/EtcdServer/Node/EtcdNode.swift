@@ -103,18 +103,18 @@ public final class EtcdNode: Sendable {
   /// Applies a short write at once. A long write, and any behind it, is queued so that it can't block an event loop.
   private func proposeInMemory(_ command: LogCommand, by caller: Caller, then: @escaping Completion<ApplyResult>) {
     if queuedWrites.load(ordering: .relaxed) == 0, !stateMachine.takesLong(CollectionOfOne(command)) {
-      return then(carryOutInMemory(command, by: caller))
+      return then(admitAndApplyInMemory(command, by: caller))
     }
     queuedWrites.add(1, ordering: .relaxed)
     runtime.run(on: .commit) { [self] in
-      let result = carryOutInMemory(command, by: caller)
+      let result = admitAndApplyInMemory(command, by: caller)
       queuedWrites.subtract(1, ordering: .relaxed)
       then(result)
     }
   }
 
   /// Checks a command against the quota, and applies it on the calling thread.
-  func carryOutInMemory(_ command: LogCommand, by caller: Caller) -> Result<ApplyResult, EtcdError> {
+  func admitAndApplyInMemory(_ command: LogCommand, by caller: Caller) -> Result<ApplyResult, EtcdError> {
     switch stateMachine.decide(command, by: caller) {
     case .admit: applyInMemory([AppliedEntry(command: command, caller: caller)])[0]
     case .refuse(let error): .failure(error)

@@ -9,11 +9,11 @@ extension Replicator.Worker {
   private var metrics: NodeMetrics { stateMachine.metrics }
   private var logger: Logger { stateMachine.logger }
 
-  /// - Parameter mayWait: false to stop at the first effect that may wait for the disk, and postpone it. On an event
-  ///   loop, a long write is postponed either way.
-  mutating func perform(mayWait: Bool) {
+  /// - Parameter mayWait: whether the thread may block on the disk. If not, the first effect that needs the disk is
+  ///   postponed. On an event loop, so is a write that takes long to apply.
+  mutating func performEffects(mayWait: Bool) {
     while failure == nil, let effect = postponed.take() ?? replica.next() {
-      if (!mayWait && effect.mayNeedDisk) || isTooLongForLoop(effect) {
+      if (!mayWait && effect.mayNeedDisk) || isTooLongForEventLoop(effect) {
         postponed = effect
         return
       }
@@ -42,7 +42,7 @@ extension Replicator.Worker {
     }
   }
 
-  private func isTooLongForLoop(_ effect: Replica<Proposal, Replicator.Reader>.Effect) -> Bool {
+  private func isTooLongForEventLoop(_ effect: Replica<Proposal, Replicator.Reader>.Effect) -> Bool {
     guard stateMachine.runtime.commitMustYield, case .apply(let committed) = effect else { return false }
     // Assume that an entry without a local proposal is long, because it isn't decoded yet.
     return committed.contains { $0.request == nil }
@@ -63,8 +63,8 @@ extension Replicator.Worker {
   }
 
   /// Refuses everything that waits, because the node stops.
-  /// - Returns: whether the log could be written until now.
-  mutating func end() -> Bool {
+  /// - Returns: false if the replicator had already failed.
+  mutating func shutDown() -> Bool {
     if failure != nil { return false }
     failure = .stopped
     postponed = nil

@@ -51,15 +51,15 @@ final class Replicator: Sendable {
     var readers: [Reader] = []
     var events: [Event] = []
     /// Several ticks count as one when the thread is late.
-    var isTick = false
+    var hasTick = false
     /// Whether a thread is handling the inbox. True at first, so that none does before ``Replicator/start(with:)``.
     var isDraining = true
     var isClosed = false
 
-    var isEmpty: Bool { proposals.isEmpty && readers.isEmpty && events.isEmpty && !isTick }
+    var isEmpty: Bool { proposals.isEmpty && readers.isEmpty && events.isEmpty && !hasTick }
 
     /// Whether the batch might be handled without disk I/O. Proposals always need the disk, and a tick may.
-    var mayAvoidDisk: Bool { proposals.isEmpty && !isTick }
+    var mayAvoidDisk: Bool { proposals.isEmpty && !hasTick }
 
     mutating func takeBatch() -> Inbox {
       defer { self = Inbox(isDraining: true, isClosed: isClosed) }
@@ -138,7 +138,7 @@ final class Replicator: Sendable {
   /// Applies the entries of the log that are known to be committed. Sends nothing to other members yet.
   /// - Parameter notify: receives all notices from now on, on the replication thread.
   func recover(unconfirmed: [RaftEntry], notifying notify: @escaping @Sendable (Notice) -> Void) throws(EtcdError) {
-    work { ($0.notify, $0.unconfirmed) = (notify, unconfirmed) }
+    updateAndPerformEffects { ($0.notify, $0.unconfirmed) = (notify, unconfirmed) }
     if let failure = worker.withLock({ $0.failure }) { throw failure }
   }
 
@@ -151,7 +151,7 @@ final class Replicator: Sendable {
       guard storage.isFull else { throw error }
       worker.withLock { $0.failure = error }
     }
-    work { worker in
+    updateAndPerformEffects { worker in
       worker.links = links
       worker.replica.start()
     }
@@ -221,7 +221,7 @@ final class Replicator: Sendable {
     updateInbox { inbox in if !inbox.isClosed { inbox.events += events } }
   }
 
-  func tick() { updateInbox { inbox in inbox.isTick = !inbox.isClosed } }
+  func tick() { updateInbox { inbox in inbox.hasTick = !inbox.isClosed } }
 
   /// Changes the inbox, and has the replication thread handle it.
   @discardableResult
@@ -241,25 +241,25 @@ final class Replicator: Sendable {
   /// Handles one batch as far as it needs no disk, and leaves the rest to the replication thread.
   private func handleOnEventLoop() {
     if let batch = inbox.withLock({ $0.mayAvoidDisk ? $0.takeBatch() : nil }) {
-      let isDone = work(mayWait: false) { worker in handle(batch, &worker) }
-      guard isDone else { return resume() }
+      let isDone = updateAndPerformEffects(mayWait: false) { worker in handle(batch, &worker) }
+      guard isDone else { return resumePostponed() }
     }
     if !inbox.withLock({ $0.stopDrainingIfEmpty() }) { runtime.run(on: .commit) { self.drain() } }
   }
 
   /// Has the replication thread continue with the postponed effect, and then with the inbox.
-  private func resume() {
+  private func resumePostponed() {
     runtime.run(on: .commit) { [self] in
-      let isDone = work { _ in }
-      if isDone { drain() } else { resume() }
+      let isDone = updateAndPerformEffects { _ in }
+      if isDone { drain() } else { resumePostponed() }
     }
   }
 
   private func drain() {
     while let batch = inbox.withLock({ $0.stopDrainingIfEmpty() ? nil : $0.takeBatch() }) {
-      let isDone = work { worker in handle(batch, &worker) }
+      let isDone = updateAndPerformEffects { worker in handle(batch, &worker) }
       if !batch.proposals.isEmpty { stateMachine.metrics.pendingProposals.add(-batch.proposals.count) }
-      guard isDone else { return resume() }
+      guard isDone else { return resumePostponed() }
       // Yield a borrowed thread between batches. `isDraining` stays set, so that no other thread begins one.
       if runtime.commitMustYield, inbox.withLock({ !$0.isEmpty }) {
         return runtime.run(on: .commit) { self.drain() }
@@ -281,7 +281,7 @@ final class Replicator: Sendable {
       if !proposals.isEmpty { worker.replica.propose(entries, for: proposals) }
     }
     if !batch.readers.isEmpty { worker.replica.read(batch.readers) }
-    if batch.isTick { worker.tick() }
+    if batch.hasTick { worker.tick() }
   }
 
   /// Selects the proposals that may go into the log. The first one that the quota refuses is answered after the alarm
@@ -314,11 +314,11 @@ final class Replicator: Sendable {
   /// - Parameter mayWait: false to stop at an effect that may wait for the disk.
   /// - Returns: false if an effect was postponed.
   @discardableResult
-  private func work(mayWait: Bool = true, _ body: (inout Worker) -> Void) -> Bool {
+  private func updateAndPerformEffects(mayWait: Bool = true, _ body: (inout Worker) -> Void) -> Bool {
     let change = worker.withLock { worker -> (Notice, @Sendable (Notice) -> Void)? in
       body(&worker)
-      worker.perform(mayWait: mayWait)
-      // The status must not show a term or an entry that isn't durable yet.
+      worker.performEffects(mayWait: mayWait)
+      // Publish no status yet, because it could show a term or an entry that isn't durable.
       if worker.postponed != nil { return nil }
       var now = RaftStatus(worker.replica.raft)
       // Report a follower after a failure, because Raft gets no more messages and would claim to lead forever.
@@ -333,14 +333,14 @@ final class Replicator: Sendable {
 
   // MARK: Closing
 
-  /// Drops everything that waits, unanswered. Call it after killing the runtime, which would have answered.
+  /// Drops everything that waits, unanswered. Call it after killing the runtime, when no thread can answer.
   func abandon() {
     let waiting = inbox.withLock { exchange(&$0, with: Inbox(isDraining: true, isClosed: true)) }
     let pending = worker.withLock { worker in
       (worker.links, worker.postponed) = (nil, nil)
       return worker.replica.abandon()
     }
-    // Freed here, outside the locks.
+    // Free them here, outside the locks.
     withExtendedLifetime((waiting, pending)) {}
   }
 
@@ -349,7 +349,7 @@ final class Replicator: Sendable {
     inbox.withLock { $0.isClosed = true }
     let links = await withCheckedContinuation { continuation in
       runtime.run(on: .commit) { [self] in
-        let (links, wasHealthy) = worker.withLock { ($0.links, $0.end()) }
+        let (links, wasHealthy) = worker.withLock { ($0.links, $0.shutDown()) }
         let needsCheckpoint = savesCheckpoint || storage.isCheckpointMissing
         let checkpoint = wasHealthy && needsCheckpoint ? stateMachine.checkpoint : nil
         storage.close(with: checkpoint) { continuation.resume(returning: links) }

@@ -61,7 +61,7 @@ extension NodeConfiguration {
   /// Whether this member must publish its name and client URLs, given the cluster's current record of it.
   func mustPublish(over member: Member?) -> Bool {
     guard let member else { return true }
-    // A joining member has no name yet, and an initial member no client URLs.
+    // Before it first publishes, a member has no client URLs. Its name is empty if it joined, and set if it is initial.
     let isNew = member.clientUrls.isEmpty && (member.name.isEmpty || member.name == name)
     let isOutdated = member.name != name || member.clientUrls != clientURLs
     return isNew || (publishesAttributes && isOutdated)

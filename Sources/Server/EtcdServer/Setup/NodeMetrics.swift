@@ -17,7 +17,7 @@ public final class NodeMetrics: Sendable {
   let transactions: Counter
   let eventsSent: Counter
   let putBytes: Gauge
-  let rangesBefore35: Counter
+  let rangesUnderOldName: Counter
   public let watchStreams: Gauge
   public let watchResponseTime: Histogram
   public let watchEventTime: Histogram
@@ -67,7 +67,7 @@ public final class NodeMetrics: Sendable {
     puts = registry.counter("etcd_mvcc_put_total", "The number of put requests applied by this member.")
     deletes = registry.counter("etcd_mvcc_delete_total", "The number of delete requests applied by this member.")
     ranges = registry.counter("etcd_mvcc_range_total", "The number of range requests served by this member.")
-    rangesBefore35 = registry.counter(
+    rangesUnderOldName = registry.counter(
       "etcd_debugging_mvcc_range_total", "The etcd 3.4 name for etcd_mvcc_range_total.")
     transactions = registry.counter(
       "etcd_mvcc_txn_total", "The number of transactions that ran more than one operation.")
@@ -232,7 +232,7 @@ public final class NodeMetrics: Sendable {
 
   func countRange() {
     ranges.add()
-    rangesBefore35.add()
+    rangesUnderOldName.add()
   }
 
   /// Counts the operations of the branch that a transaction took.

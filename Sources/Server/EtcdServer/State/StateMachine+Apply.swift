@@ -16,7 +16,7 @@ extension StateMachine.Core {
   static let effortLimit = 1000
 
   /// The number of leading commands that fit within ``effortLimit`` together; 0 if the first alone exceeds it.
-  func shortCount(of commands: some Sequence<LogCommand?>) -> Int {
+  func shortWriteCount(of commands: some Sequence<LogCommand?>) -> Int {
     var (count, effort) = (0, 0)
     for command in commands {
       if let command { effort += state.effort(of: command) }
@@ -29,10 +29,10 @@ extension StateMachine.Core {
   /// Applies entries in order, advances the log position, and appends each entry's result to `results`.
   /// - Parameters:
   ///   - prepared: the precomputed result, if `entries` is a single long write.
-  ///   - awoken: collects the work to do once the lock is released: waking waiters, hashing and logging.
+  ///   - afterUnlock: collects the work to do once the lock is released: waking waiters, hashing and logging.
   mutating func apply(
     _ entries: ArraySlice<AppliedEntry>, prepared: LongWrite?, in machine: StateMachine,
-    results: inout [Result<ApplyResult, EtcdError>], awoken: inout [Waker]
+    results: inout [Result<ApplyResult, EtcdError>], afterUnlock: inout [Waker]
   ) {
     var begun = prepared?.begun ?? machine.now
     isApplyingLongWrite = false
@@ -49,14 +49,14 @@ extension StateMachine.Core {
       guard let command = entry.command else { return .success(.none) }
       let keyCount = state.store.keyCount
       let storeBeforeCompaction: Store? = if case .compaction = command { state.store } else { nil }
-      let result = apply(command, by: entry.caller, prepared: prepared, now: begun, awoken: &awoken)
+      let result = apply(command, by: entry.caller, prepared: prepared, now: begun, afterUnlock: &afterUnlock)
       if let storeBeforeCompaction, case .success = result {
         let revision = state.store.compactedRevision
-        awoken.append(Waker { machine.keepHash(of: storeBeforeCompaction, compactedAt: revision) })
+        afterUnlock.append(Waker { machine.keepHash(of: storeBeforeCompaction, compactedAt: revision) })
       }
       let end = machine.now
       if end - begun > machine.configuration.warningApplyDuration {
-        awoken.append(Waker { [begun] in machine.reportSlow(command, took: end - begun) })
+        afterUnlock.append(Waker { [begun] in machine.reportSlow(command, took: end - begun) })
       }
       machine.metrics.count(command, result, took: end - begun, removedKeys: keyCount - state.store.keyCount)
       begun = end
@@ -79,13 +79,13 @@ extension StateMachine.Core {
 
   /// Applies the command of the entry at `position`, and updates watches, leases and tokens.
   private mutating func apply(
-    _ command: LogCommand, by caller: Caller, prepared: LongWrite?, now: Duration, awoken: inout [Waker]
+    _ command: LogCommand, by caller: Caller, prepared: LongWrite?, now: Duration, afterUnlock: inout [Waker]
   ) -> Result<ApplyResult, EtcdError> {
     if let prepared { state = prepared.after }
     let outcome = prepared?.outcome ?? state.apply(command, by: caller)
     if !outcome.changes.isEmpty {
       for id in watches.publish(outcome.changes, at: state.store.revision, prepared: prepared?.matches) {
-        if let wake = wakers[id].take() { awoken.append(wake) }
+        if let wake = wakers[id].take() { afterUnlock.append(wake) }
       }
     }
     switch outcome.reply {
@@ -93,7 +93,7 @@ extension StateMachine.Core {
     case .success(.leaseRevoke):
       guard case .leaseRevoke(let request) = command else { break }
       expiry.remove(request.id)
-      awoken += awaitingRevocation.removeValue(forKey: request.id) ?? []
+      afterUnlock += awaitingRevocation.removeValue(forKey: request.id) ?? []
     case .success(.acknowledged): tokens.follow(command, index: position.index, now: now)
     case .success(.authenticate(var response)):
       tokens.follow(command, index: position.index, now: now)

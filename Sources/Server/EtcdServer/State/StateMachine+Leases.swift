@@ -90,7 +90,7 @@ extension StateMachine.Core {
       awaitingCheckpoint[id]?.append(retry)
       return .postponed
     }
-    // A later deadline needs no timer of its own: the timer for the old deadline finds it.
+    // Set no new timer: when the one for the old deadline fires, it schedules the next check.
     expiry.set(id, deadline: now + .seconds(grant.timeToLive))
     return .renewed(grant)
   }

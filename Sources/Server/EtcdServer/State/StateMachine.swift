@@ -89,7 +89,7 @@ extension StateMachine {
   func apply(
     _ entries: ArraySlice<AppliedEntry>
   ) -> (results: [Result<ApplyResult, EtcdError>], leaseExpiry: Duration?) {
-    var awoken: [Waker] = []
+    var afterUnlock: [Waker] = []
     var results: [Result<ApplyResult, EtcdError>] = []
     results.reserveCapacity(entries.count)
     var leaseExpiry: Duration?
@@ -97,25 +97,25 @@ extension StateMachine {
       while results.count < entries.count {
         let remaining = entries.dropFirst(results.count)
         // Apply either a batch of short writes under the lock, or a single long write to a copy of the state.
-        let shortCount = core.withLock { $0.shortCount(of: remaining.lazy.map(\.command)) }
-        let batch = remaining.prefix(max(shortCount, 1))
-        let longWrite = shortCount == 0 ? applyToCopy(batch[batch.startIndex]) : nil
+        let shortWriteCount = core.withLock { $0.shortWriteCount(of: remaining.lazy.map(\.command)) }
+        let batch = remaining.prefix(max(shortWriteCount, 1))
+        let longWrite = shortWriteCount == 0 ? applyToCopy(batch[batch.startIndex]) : nil
         core.withLock { core in
-          core.apply(batch, prepared: longWrite, in: self, results: &results, awoken: &awoken)
+          core.apply(batch, prepared: longWrite, in: self, results: &results, afterUnlock: &afterUnlock)
           if let next = core.expiryToSchedule() { leaseExpiry = next }
-          if core.beginSweep() { awoken.append(Waker { self.sweep() }) }
+          if core.beginSweep() { afterUnlock.append(Waker { self.sweep() }) }
         }
         // Frees the replaced state here, outside the lock.
         withExtendedLifetime(longWrite) {}
       }
     }
-    for wake in awoken { wake() }
+    for wake in afterUnlock { wake() }
     return (results, leaseExpiry)
   }
 
   /// Whether applying the commands would hold up an event loop for too long.
   func takesLong(_ commands: some Collection<LogCommand?>) -> Bool {
-    core.withLock { $0.shortCount(of: commands) } < commands.count
+    core.withLock { $0.shortWriteCount(of: commands) } < commands.count
   }
 
   private func applyToCopy(_ entry: AppliedEntry) -> LongWrite? {
@@ -184,7 +184,7 @@ extension StateMachine {
     }
   }
 
-  /// The content of a checkpoint written now. Nil while this member applies entries from before it was added: the
+  /// The state and its position, to write to disk. Nil while this member applies entries from before it was added: the
   /// checkpoint would lack the member itself.
   var checkpoint: Checkpoint? { core.withLock { $0.state.membership[memberID] == nil ? nil : $0.checkpoint } }
 }
@@ -441,7 +441,7 @@ extension StateMachine {
     return core.withLock { $0.takeExpiredLeases(due: due, now: now) }
   }
 
-  /// The time that leases have left, if they were granted for longer than the interval. Their renewals wait until
+  /// Returns checkpoints of the leases whose TTL exceeds `interval`, and postpones their renewals until
   /// ``finish(_:)``.
   func beginLeaseCheckpoints(every interval: Duration) -> [LeaseCheckpoint] {
     let now = now

@@ -61,7 +61,7 @@ final class CheckpointWriter: Sendable {
   var last: LastCheckpoint { outcome.withLock { $0 } }
   var placedIndex: UInt64 { placed.withLock { $0 } }
   var isWriting: Bool { jobs.withLock { $0.runningCount > 0 } }
-  /// The last log entry that is not needed for recovery.
+  /// The index of the newest checkpoint that the log has a record of. Recovery needs only later entries.
   var recordedIndex: UInt64 { jobs.withLock { $0.recordedIndex } }
   /// The last log entry that is needed neither for recovery nor as history.
   var releasableIndex: UInt64 { jobs.withLock { min($0.expendableIndex, $0.recordedIndex) } }
@@ -87,7 +87,7 @@ final class CheckpointWriter: Sendable {
   @discardableResult
   func write(_ checkpoint: Checkpoint, isTimed: Bool = false) -> EtcdError? {
     let begun = runtime.now
-    let result = Result { () throws(EtcdError) in try write(checkpoint, through: "db.tmp") }
+    let result = Result { () throws(EtcdError) in try write(checkpoint, tempName: "db.tmp") }
     let took = runtime.now - begun
     outcome.withLock { outcome in
       outcome.duration = took
@@ -141,7 +141,7 @@ final class CheckpointWriter: Sendable {
   /// Writes a checkpoint to the temporary file `name`, and renames it to `db` unless that is newer. Thread-safe.
   /// - Parameter syncedFile: a file that already contains this checkpoint, to use instead of writing one.
   func write(
-    _ checkpoint: Checkpoint, through name: String, from syncedFile: TemporaryFile? = nil,
+    _ checkpoint: Checkpoint, tempName name: String, from syncedFile: TemporaryFile? = nil,
     beforePlacing: () throws(EtcdError) -> Void = {}
   ) throws(EtcdError) -> Written {
     let path = FolderStorage.checkpointPath(folder)

@@ -73,7 +73,7 @@ struct ClusterLog {
   /// Whether a client has written to the v2 store since the snapshot.
   var hasV2Writes: Bool { entries.contains { $0.isClientWriteToV2Store } }
 
-  /// Whether a release of etcd would misread the entries since the snapshot.
+  /// Whether some etcd release would misread the entries since the snapshot. Here, every v2 request counts.
   var misleadsEtcd: Bool { entries.contains { $0.misleadsEtcd || $0.v2Request != nil } }
 
   /// The v2 store at the snapshot; nil if its file is missing or damaged.
@@ -199,7 +199,7 @@ struct ClusterLog {
 }
 
 extension RaftEntry {
-  /// Whether the entry is empty or a request for keys, leases or alarms: its first protobuf field is one of 3 to 15.
+  /// Whether the entry is empty or a request for keys, leases or alarms, which have protobuf field numbers 3 to 15.
   package var isAboutKeys: Bool {
     guard type == .entryNormal else { return false }
     guard let tag = data.first else { return true }

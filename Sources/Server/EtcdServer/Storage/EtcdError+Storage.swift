@@ -39,7 +39,7 @@ package func diskCall<Result>(
   do throws(DiskError) { return try body() } catch { throw EtcdError(message, error) }
 }
 
-func logCall<Result>(
+func mapLogError<Result>(
   _ message: String, _ body: () throws(LogError) -> Result
 ) throws(EtcdError) -> Result {
   do throws(LogError) { return try body() } catch { throw EtcdError(message, error) }

@@ -35,7 +35,7 @@ extension FolderStorage {
     checkpointLogSize: Int = FolderStorage.checkpointLogSize,
     segmentSize: Int = LogWriter.segmentSize
   ) throws(EtcdError) -> (storage: FolderStorage, recovered: RecoveredState) {
-    let message = openingFailure(folder)
+    let message = openFailureMessage(folder)
     let disk = GuardedDisk(disk, folder: folder)
     let ownWALDirectory = "\(folder)/member/wal"
     let walDirectory = walFolder ?? ownWALDirectory
@@ -45,7 +45,7 @@ extension FolderStorage {
     }
     let hasLog = try holdsLog(walDirectory, message, on: disk)
     // Check for a running etcd before reading the backend file, which can look damaged while it is in use.
-    if hasLog { try logCall(message) { () throws(LogError) in try LogWriter.checkUnused(walDirectory, on: disk) } }
+    if hasLog { try mapLogError(message) { () throws(LogError) in try LogWriter.checkUnused(walDirectory, on: disk) } }
     var checkpoint = try readCheckpoint(folder, message, on: disk)
     if !hasLog, walFolder != nil, try holdsLog(ownWALDirectory, message, on: disk) {
       throw EtcdError(
@@ -88,19 +88,20 @@ extension FolderStorage {
       refusal.plainMessage = EtcdError.v2Keys(in: "the data directory \(folder)").message
       throw refusal
     }
-    var isMisleading = clusterLog.misleadsEtcd  // If true, etcd would misread the directory without a new checkpoint.
+    var needsFixForEtcd = clusterLog.misleadsEtcd  // If true, a new checkpoint is written at the start.
     if let backendMembers = checkpoint?.state.membership {
       // Skip this check after a restore, because etcd 3.4 leaves the old cluster's members in the restored file.
-      if !clusterLog.endsAtRestore { try checkBelonging(backendMembers, to: storedIdentity, message) }
+      if !clusterLog.endsAtRestore { try checkSameMember(backendMembers, to: storedIdentity, message) }
       do throws(MembershipConflict) {
         let (members, refused) = try clusterLog.members(
           backend: ClusterLog.Backend(membership: backendMembers, voters: checkpoint?.voters), v2Store: v2Store)
-        // Cancel the promotions that etcd refused, except those after the checkpoint if etch may have applied them.
-        let hasEtchRunHere = lock != nil
+        // Cancel the learner promotions that etcd refused. If etch has run here, keep those after the checkpoint,
+        // because etch may have applied them.
+        let hasEtchRunHere = lock != nil  // Only etch creates the lock file.
         history.cancel(hasEtchRunHere ? refused.filter { $0 <= history.position.index } : refused)
         checkpoint?.state.membership = members
         // Have outdated members rewritten, because etcd 3.7 reads them only from the backend file.
-        if members != backendMembers { isMisleading = true }
+        if members != backendMembers { needsFixForEtcd = true }
       } catch {
         throw EtcdError(
           .dataLoss, message, cause: "the WAL in \(walDirectory) \(error.what)",
@@ -112,7 +113,8 @@ extension FolderStorage {
       index: checkpoint?.position.index ?? 0, recordedIndex: clusterLog.snapshot.index, size: checkpoint?.size ?? 0)
     let storage = FolderStorage(
       folder: folder, disk: disk, runtime: runtime, logger: logger, metrics: metrics, log: log, lock: lock,
-      history: history, isMisleading: isMisleading, checkpoints: checkpoints, checkpointLogSize: checkpointLogSize,
+      history: history, needsFixForEtcd: needsFixForEtcd, checkpoints: checkpoints,
+      checkpointLogSize: checkpointLogSize,
       checkpointEntryCount: checkpointEntryCount, retention: retention)
     let recovered = RecoveredState(
       state: checkpoint?.state ?? ClusterState(), position: history.position, entries: history.entries,
@@ -126,10 +128,10 @@ extension FolderStorage {
   public static func isInitialized(
     _ folder: String, walFolder: String? = nil, on disk: any Disk = PosixDisk()
   ) throws(EtcdError) -> Bool {
-    try holdsLog(walFolder ?? "\(folder)/member/wal", openingFailure(folder), on: disk)
+    try holdsLog(walFolder ?? "\(folder)/member/wal", openFailureMessage(folder), on: disk)
   }
 
-  static func openingFailure(_ folder: String) -> String { "cannot open the data folder \(folder)" }
+  static func openFailureMessage(_ folder: String) -> String { "cannot open the data folder \(folder)" }
 
   /// Prevents a second etch process from opening the directory. etcd is kept out by the lock on the WAL files.
   static func lock(_ folder: String, on disk: any Disk) throws(DiskError) -> any DiskFile {
@@ -140,11 +142,11 @@ extension FolderStorage {
   }
 
   private static func holdsLog(_ folder: String, _ message: String, on disk: any Disk) throws(EtcdError) -> Bool {
-    try logCall(message) { () throws(LogError) in try LogWriter.exists(folder, on: disk) }
+    try mapLogError(message) { () throws(LogError) in try LogWriter.exists(folder, on: disk) }
   }
 
   /// Refuses a directory that was put together from the data of different members.
-  private static func checkBelonging(
+  private static func checkSameMember(
     _ membership: Membership, to identity: LogMetadata, _ message: String
   ) throws(EtcdError) {
     if membership.members.isEmpty || membership.knows(identity.nodeID) { return }
@@ -182,7 +184,7 @@ extension FolderStorage {
     _ walDirectory: String, _ message: String, on disk: any Disk, _ segmentSize: Int, into history: inout LogHistory,
     _ clusterLog: inout ClusterLog
   ) throws(EtcdError) -> RecoveredLog {
-    let log = try logCall(message) { () throws(LogError) in
+    let log = try mapLogError(message) { () throws(LogError) in
       try RecoveredLog.read(walDirectory, on: disk, from: history.position.index, segmentSize: segmentSize) {
         record throws(InvalidRecord) in
         if let entry = try history.add(record) { clusterLog.add(entry) } else { clusterLog.add(record) }
@@ -205,7 +207,7 @@ extension FolderStorage {
         .failedPrecondition, message, cause: "another process created the data directory at the same time",
         remedy: "try again")
     }
-    return try logCall(message) { () throws(LogError) in
+    return try mapLogError(message) { () throws(LogError) in
       try LogWriter.create(walDirectory, on: disk, [metadata, emptySnapshotRecord], segmentSize: segmentSize)
     }
   }

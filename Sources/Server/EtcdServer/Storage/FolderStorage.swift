@@ -55,13 +55,13 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// Whether the directory needs its first checkpoint. Scripts that back up `member/snap/db` expect it from the start.
   private var lacksCheckpoint: Bool
   /// Whether etcd could misread the directory as it was found.
-  private let wasMisleading: Bool
-  /// The last entry that misleads etcd, until a checkpoint with it has begun.
+  private let needsFixForEtcd: Bool
+  /// The last entry that etcd would replay wrongly; nil once a checkpoint that covers it has begun.
   private var misleadingIndex: UInt64?
   private let retention: FileRetention
   /// Entries up to `index`, from earlier runs, may be removed once this run has appended `byteCount` bytes. Without
   /// this rule, a series of short runs would never reach `checkpointLogSize`, and the log would grow forever.
-  private var inherited: (index: UInt64, byteCount: Int)?
+  private var earlierRuns: (index: UInt64, byteCount: Int)?
   /// The removals of segments that have not finished yet. The free space doesn't include their files.
   private let pendingRemovalCount = Atomic(0)
 
@@ -71,7 +71,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
   init(
     folder: String, disk: GuardedDisk, runtime: any NodeRuntime, logger: Logger, metrics: NodeMetrics, log: Log,
-    lock: (any DiskFile)?, history: LogHistory, isMisleading: Bool,
+    lock: (any DiskFile)?, history: LogHistory, needsFixForEtcd: Bool,
     checkpoints: CheckpointWriter, checkpointLogSize: Int, checkpointEntryCount: Int?, retention: FileRetention
   ) {
     self.retention = retention
@@ -91,7 +91,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     entriesSinceCheckpoint = history.entries.count
     lastChangeIndex = history.entries.last(where: \.mayChangeState)?.index ?? 0
     lacksCheckpoint = checkpoints.placedIndex == 0
-    wasMisleading = isMisleading
+    self.needsFixForEtcd = needsFixForEtcd
     misleadingIndex = history.entries.last(where: \.misleadsEtcd)?.index
   }
 
@@ -103,20 +103,20 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
   public func beginWriting(_ recovered: Checkpoint?) throws(EtcdError) {
     let writer: LogWriter
-    do { writer = try self.writer() } catch { throw isFull ? error.withRestartAdvice : error }
+    do { writer = try self.openWriter() } catch { throw isFull ? error.withRestartAdvice : error }
     try? release(from: writer)?.remove()
-    guard wasMisleading, let recovered, !checkpoints.isWriting else { return }
+    guard needsFixForEtcd, let recovered, !checkpoints.isWriting else { return }
     resetCheckpointTriggers(of: recovered.state, at: recovered.position)
     checkpoints.write(recovered)
     try? recordCheckpoint()?.remove()
   }
 
   /// Returns the open log. The first call repairs what a crash has left in the directory.
-  private func writer() throws(EtcdError) -> LogWriter {
+  private func openWriter() throws(EtcdError) -> LogWriter {
     switch log {
     case .open(let writer): return writer
     case .recovered(let recovered):
-      let message = Self.openingFailure(folder)
+      let message = Self.openFailureMessage(folder)
       let snapshotDirectory = Self.snapshotDirectory(folder)
       try diskCall(message) { () throws(DiskError) in
         if lock == nil { lock = try Self.lock(folder, on: disk) }
@@ -132,8 +132,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
       log = .open(writer)
-      // Count towards the next multiple of the log's length, so that the bytes of several short runs add up.
-      inherited = (checkpoints.placedIndex, writer.distanceToMultiple(of: checkpointLogSize))
+      // Wait until the log's length reaches the next multiple of `checkpointLogSize`, so that short runs add up.
+      earlierRuns = (checkpoints.placedIndex, writer.distanceToMultiple(of: checkpointLogSize))
       return writer
     }
   }
@@ -165,7 +165,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   }
 
   private func append(_ records: [LogRecord], nextIndex: UInt64) throws(EtcdError) {
-    let writer = try writer()
+    let writer = try openWriter()
     do throws(LogError) {
       let begun = runtime.now
       try writer.append(
@@ -199,7 +199,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
   public func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {
     guard case .open(let writer) = log else { return }
-    if let released = recordCheckpoint() ?? releaseInherited(from: writer) { removeInBackground(released) }
+    if let released = recordCheckpoint() ?? releaseEarlierRuns(from: writer) { removeInBackground(released) }
     guard !checkpoints.isWriting else { return }
     let isDueBySize =
       bytesSinceCheckpoint >= max(checkpointLogSize, lastCheckpoint.size)
@@ -221,7 +221,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     guard disk.allowsCheckpoints else { return }
     let failure = lastCheckpoint.failure
     let ranOutOfSpace = failure?.code == .resourceExhausted
-    if ranOutOfSpace { inherited?.byteCount = 0 }  // Stop waiting to release the entries of earlier runs.
+    if ranOutOfSpace { earlierRuns?.byteCount = 0 }  // Stop waiting to release the entries of earlier runs.
     if isDueBySize || ranOutOfSpace {
       bytesSinceCheckpoint = 0
       checkpoints.allowRelease(upTo: position.index)
@@ -242,9 +242,9 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     return missingBytes > 0 ? Int((missingBytes / Double(LogWriter.segmentSize)).rounded(.up)) : 0
   }
 
-  private func releaseInherited(from writer: LogWriter) -> ReleasedSegments? {
-    guard let (index, byteCount) = inherited, writer.byteCount >= byteCount else { return nil }
-    inherited = nil
+  private func releaseEarlierRuns(from writer: LogWriter) -> ReleasedSegments? {
+    guard let (index, byteCount) = earlierRuns, writer.byteCount >= byteCount else { return nil }
+    earlierRuns = nil
     checkpoints.allowRelease(upTo: index)
     return release(from: writer)
   }
@@ -255,11 +255,11 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     let fittingCount = max(1, writer.segmentCount - excessSegmentCount)
     let surplus = writer.release(upTo: checkpoints.releasableIndex, keeping: retention.minimumSegmentCount)
     let keptCount = writer.segmentCount
-    guard let history = writer.release(upTo: checkpoints.recordedIndex, keeping: fittingCount) else { return surplus }
+    guard let forSpace = writer.release(upTo: checkpoints.recordedIndex, keeping: fittingCount) else { return surplus }
     logger.warning(
       "the disk is nearly full; removing the oldest WAL files",
       metadata: ["removed": "\(keptCount - writer.segmentCount)", "kept": "\(writer.segmentCount)"])
-    return history  // This includes `surplus`, because a release covers every segment before the first one kept.
+    return forSpace  // This includes `surplus`, because a release covers every segment before the first one kept.
   }
 
   private func removeInBackground(_ released: ReleasedSegments) {
@@ -281,17 +281,15 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     checkpoints.begin(checkpoint, then: then)
   }
 
-  // The order of writes makes the directory usable after a crash at any point:
-  //
-  //     …entries 48 49 50 | snapshot 900 | <- db takes its place -> | commit 900 | entries 901 …
-  //                         ignored while db is older                 impossible while db is older
+  /// Logs the snapshot record, then replaces `db`, and only then logs the new commit index. This order survives a
+  /// crash at any point, because recovery ignores an uncommitted snapshot record that is newer than `db`.
   public func install(_ checkpoint: Checkpoint, from file: TemporaryFile?) throws(EtcdError) {
     do { try place(checkpoint, from: file) } catch { throw error.withRestartAdvice }
   }
 
   private func place(_ checkpoint: Checkpoint, from file: TemporaryFile?) throws(EtcdError) {
     let position = checkpoint.position
-    let written = try checkpoints.write(checkpoint, through: "db.received.tmp", from: file) { () throws(EtcdError) in
+    let written = try checkpoints.write(checkpoint, tempName: "db.received.tmp", from: file) { () throws(EtcdError) in
       let marker = SnapshotMarker(position: position, membership: checkpoint.state.membership)
       try append([LogRecord(.snapshot, serialized(marker.logRecord))], nextIndex: position.index + 1)
     }
@@ -317,7 +315,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
           nextIndex: nextIndex)
         try? removeMarkers(except: marker)
       }
-      return release(from: try writer())
+      return release(from: try openWriter())
     } catch {
       return nil  // The next append reports the error.
     }
@@ -337,7 +335,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       switch log {
       case .recovered(let recovered): recovered.close()
       case .open(let writer):
-        let isDue = checkpoints.placedIndex < lastChangeIndex || (wasMisleading && lastCheckpoint.failure != nil)
+        let isDue = checkpoints.placedIndex < lastChangeIndex || (needsFixForEtcd && lastCheckpoint.failure != nil)
         if let checkpoint, isDue || disk.isCheckpointMissing, disk.allowsCheckpoints { checkpoints.write(checkpoint) }
         try? (recordCheckpoint() ?? release(from: writer))?.remove()
         writer.close()

@@ -24,7 +24,7 @@ final class GuardedDisk: Disk {
 
   /// The error for clients that write; nil if everything is in its place.
   func findLoss() -> EtcdError? {
-    guard let displaced else { return nil }
+    guard let displaced = displacedPin else { return nil }
     return EtcdError(
       .failedPrecondition, StorageFailure.lostDirectory, cause: describe(displaced),
       remedy: "the keys are still in memory; save them before you exit", run: ["snapshot save rescued.db"])
@@ -33,7 +33,7 @@ final class GuardedDisk: Disk {
   /// True if the database file has been deleted or moved, but the directories are in their places.
   var isCheckpointMissing: Bool {
     guard let file = checkpointPin.withLock({ $0 }), file.isDisplaced else { return false }
-    return displaced == nil && (try? exists(checkpointPath)) == false
+    return displacedPin == nil && (try? exists(checkpointPath)) == false
   }
 
   /// Whether a checkpoint may be written. If the WAL is gone, only a checkpoint can save the data, but it must neither
@@ -98,7 +98,7 @@ final class GuardedDisk: Disk {
     pins.withLock { $0.snapshots = $0.snapshots ?? snapshots }
   }
 
-  private var displaced: PinnedFile? {
+  private var displacedPin: PinnedFile? {
     let (tail, snapshots) = pins.withLock { $0 }
     if let tail, tail.isDisplaced { return tail }
     if let snapshots, snapshots.isDisplaced { return snapshots }
@@ -106,7 +106,7 @@ final class GuardedDisk: Disk {
   }
 
   private func checkWritable(_ operation: DiskError.Operation, _ path: String) throws(DiskError) {
-    guard let displaced else { return }
+    guard let displaced = displacedPin else { return }
     let isInSnapshotDirectory = path == snapshotPath || Self.folder(of: path) == snapshotPath
     if isInSnapshotDirectory, allowsCheckpoints { return }
     throw DiskError(operation, path, .other, systemText: describe(displaced))

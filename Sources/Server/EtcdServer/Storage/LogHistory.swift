@@ -118,7 +118,7 @@ package struct LogHistory {
       if position.term == 0 { position.term = entry.term }
     }
     guard entry.index > position.index else {
-      // The entry replaced everything that followed in the log at that time.
+      // Drop the later entries read so far, because rewriting an index truncates the log after it.
       forgetEntries()
       return appendEarlierEntry(entry)
     }

@@ -7,7 +7,7 @@ struct MissingCheckpointDetector {
   private var nextCheck = Duration.zero
   private var wasMissing = false
 
-  /// - Parameter isMissing: looks at the disk.
+  /// - Parameter isMissing: checks the disk for the file.
   mutating func detects(now: Duration, isMissing: () -> Bool) -> Bool {
     guard now >= nextCheck else { return false }
     nextCheck = now + Self.interval

@@ -9,6 +9,7 @@ extension V2Content {
     let store = try diskCall(message) { () throws(DiskError) in try log.readV2Store(in: folder, on: disk) }
     guard let store else {
       // The `.snap` file is missing or damaged, so search the whole log for v2 writes instead.
+      // `upTo: 0` ignores all snapshot records, so that every entry is kept.
       self.init(nil, try ClusterLog(reading: walDirectory, upTo: 0, on: disk, message))
       return
     }

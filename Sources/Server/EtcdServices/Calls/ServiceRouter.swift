@@ -29,7 +29,7 @@ public final class ServiceRouter: CallRouter {
 
   /// Identifies the caller by its token or its certificate.
   func caller(of call: ServerCall) throws(EtcdError) -> Caller {
-    // The gateway uses the server's own certificate, which identifies no user.
+    // Ignore the certificate of a call from the gateway, because it is the server's own.
     let isFromGateway = call.metadata("grpcgateway-accept") != nil
     let commonName = certificatesNameUsers && !isFromGateway ? call.peer.certificate?.commonName : nil
     return try node.caller(token: call.token, commonName: commonName)

@@ -25,7 +25,7 @@ final class WatchCall: CallReceiver {
   private let awoken = AwokenWatches()
   private var isProgressWanted = false
   private var isSending = false
-  private let turns: WatchTurns  // Limits the responses sent in a row, so that the event loop can serve other calls.
+  private let turns: WatchTurns  // Limits the responses sent in a row, so that other calls are served too.
   private var isAwaitingTurn = false
   private let monitored: MonitoredWatchStream?
 
@@ -35,7 +35,7 @@ final class WatchCall: CallReceiver {
     monitored = call.inspector as? MonitoredWatchStream
     turns = .of(call.eventLoop)
     router.node.metrics.watchStreams.add(1)
-    call.respond()
+    call.respond()  // Send the response headers at once.
   }
 
   deinit { router.node.metrics.watchStreams.add(-1) }
@@ -49,11 +49,11 @@ final class WatchCall: CallReceiver {
       case nil: break
       }
     } catch {
-      end()
+      cancelAllWatches()
       return call.finish(GRPCStatus(error))
     }
     if controlResponses.count > Self.controlLimit {
-      end()
+      cancelAllWatches()
       return call.finish(
         GRPCStatus(
           .resourceExhausted, "\(controlResponses.count) answers to watch requests wait for the client to read them"))
@@ -66,11 +66,11 @@ final class WatchCall: CallReceiver {
 
   func writable() { send() }
 
-  func ended(_ status: GRPCStatus) { end() }
+  func ended(_ status: GRPCStatus) { cancelAllWatches() }
 
   func serverStops() { call.abort(GRPCStatus(.stopped)) }
 
-  private func end() {
+  private func cancelAllWatches() {
     let open = watches.values
     watches = [:]
     ready.removeAll()
@@ -137,7 +137,7 @@ final class WatchCall: CallReceiver {
     defer { isSending = false }
     while call.isWritable, !call.hasEnded {
       if !controlResponses.isEmpty {
-        timeControl { call.send(controlResponses.removeFirst()) }
+        timeControlResponse { call.send(controlResponses.removeFirst()) }
       } else if !ready.isEmpty {
         guard turns.admitResponse() else { return awaitTurn() }
         sendReady()
@@ -147,7 +147,7 @@ final class WatchCall: CallReceiver {
         response.header = router.node.header(revision: revision)
         // This response concerns the whole stream, not one watch.
         response.watchID = -1
-        timeControl { call.send(response) }
+        timeControlResponse { call.send(response) }
       } else {
         return
       }
@@ -181,7 +181,7 @@ final class WatchCall: CallReceiver {
     metrics.watchEventTime.observe(seconds / Double(events), times: responses)
   }
 
-  private func timeControl(_ send: () -> Void) {
+  private func timeControlResponse(_ send: () -> Void) {
     let begun = NIODeadline.now()
     send()
     router.node.metrics.watchControlTime.observe(begun.secondsAgo)
@@ -197,7 +197,7 @@ final class WatchCall: CallReceiver {
         call.send(keeping: events, after: head)
       }
       let count = message.eventCount
-      if count == 0 { timeControl(sendMessage) } else { sendMessage() }
+      if count == 0 { timeControlResponse(sendMessage) } else { sendMessage() }
       monitored?.sent(eventCount: count, to: watch.watchID)
       if message.isLast {
         watches[watch.watchID] = nil
@@ -209,7 +209,7 @@ final class WatchCall: CallReceiver {
     case .nothing: watch.wake(next.awaken)
     case .behind: watch.replay(then: next.awaken)
     case .ended:
-      end()
+      cancelAllWatches()
       call.finish(GRPCStatus(.stopped))
     }
     return 0

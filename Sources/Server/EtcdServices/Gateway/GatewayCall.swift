@@ -19,7 +19,7 @@ final class GatewayCall: CallTransport {
   private var backlog: [() -> Void]?
 
   /// Messages larger than this are converted on another thread, so that they don't block the event loop.
-  private static let largeMessage = 64 << 10
+  private static let largeMessageSize = 64 << 10
 
   init(_ method: EtcdMethod, _ answer: Answer) {
     self.method = method
@@ -78,7 +78,7 @@ final class GatewayCall: CallTransport {
       return false
     }
     let name = method.response
-    guard message.count > Self.largeMessage else { return write(Self.json(of: message, as: name)) }
+    guard message.count > Self.largeMessageSize else { return write(Self.json(of: message, as: name)) }
     backlog = []
     let bound = NIOLoopBound(self, eventLoop: answer.exchange.eventLoop)
     DispatchQueue.global().async {

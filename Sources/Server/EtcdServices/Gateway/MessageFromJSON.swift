@@ -3,7 +3,7 @@ import GoText
 import JSONSyntax
 import ProtobufWire
 
-/// Decodes a protobuf message from JSON like golang/protobuf's jsonpb in etcd's gateway: fields by either of their
+/// Encodes JSON as a protobuf message, like golang/protobuf's jsonpb in etcd's gateway: fields by either of their
 /// names, unknown ones ignored, null for absent, 64-bit numbers as numbers or strings, bytes as Base64, enumerations by
 /// name or number. Errors use Go's wording, including its type names.
 ///

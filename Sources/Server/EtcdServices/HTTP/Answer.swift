@@ -24,7 +24,7 @@ struct Answer {
 
   func refuseMethod() { exchange.refuseMethod(allowing: "GET", headers) }
 
-  /// Go's response to a path that isn't clean. Only GET and HEAD requests get a page with the link.
+  /// Sends a permanent redirect like Go's net/http. Only GET and HEAD requests get a page with the link.
   func redirect(_ method: String, to location: String) {
     guard method == "GET" || method == "HEAD" else { return self(301, [("location", location)], ByteBuffer()) }
     let page = "<a href=\"\(location)\">Moved Permanently</a>.\n\n"

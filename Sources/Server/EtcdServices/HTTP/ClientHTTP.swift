@@ -86,9 +86,9 @@ public struct ClientHTTP: HTTPRouter {
     case _ where configuration.hasGateway && url.path.hasPrefix("/v3/"):
       gateway.open(request, path: url.path, answer)
     default:
-      if let check = health.check(url) {
+      if let handler = health.handler(for: url) {
         guard request.method == "GET" else { return answer.refuseMethod() }
-        check(answer)
+        handler(answer)
       } else {
         monitoring?.reportRefusal(of: request, because: "unknown path")
         answer.refuse(404, "404 page not found")

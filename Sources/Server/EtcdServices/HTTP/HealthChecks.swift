@@ -25,7 +25,7 @@ struct HealthChecks: Sendable {
   private static let live: [Check] = [.serializableRead]
   private static let ready = Check.allCases
 
-  private static let seeding = "the seed script is still running"
+  private static let seedingMessage = "the seed script is still running"
 
   private let node: EtcdNode
   private let isSeeding: @Sendable () -> Bool
@@ -49,7 +49,7 @@ struct HealthChecks: Sendable {
   }
 
   /// Returns the handler for a URL, or nil if its path isn't that of a health check.
-  func check(_ url: RequestURL) -> ((Answer) -> Void)? {
+  func handler(for url: RequestURL) -> ((Answer) -> Void)? {
     if url.path == "/health" { return { health(url, $0) } }
     let parts = url.path.dropFirst().split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
     let type = parts.first.map(String.init) ?? ""
@@ -81,7 +81,7 @@ struct HealthChecks: Sendable {
     if let failure = node.storageFailure(), failure.needsRestart || !isSerializable {
       return finish(failure: failure.text, answer)
     }
-    if isSeeding() { return finish(failure: Self.seeding, answer) }
+    if isSeeding() { return finish(failure: Self.seedingMessage, answer) }
     if !isSerializable, node.raftStatus.leader == 0 { return finish(failure: "RAFT NO LEADER", answer) }
     read(serializable: isSerializable, answer) { error, answer in
       finish(failure: error.map { "RANGE ERROR:\($0)" }, answer)
@@ -130,7 +130,7 @@ struct HealthChecks: Sendable {
     case .dataCorruption:
       then(node.alarms.contains { $0.alarm == .corrupt } ? "alarm activated: CORRUPT" : nil, answer)
     case .linearizableRead:
-      if isSeeding() { return then(Self.seeding, answer) }
+      if isSeeding() { return then(Self.seedingMessage, answer) }
       // Check the storage explicitly, because a single member can answer the read even after its storage has failed.
       if let failure = node.storageFailure() { return then(failure.text, answer) }
       read(serializable: false, answer, then: then)

@@ -58,11 +58,11 @@ final class MonitoredWatchStream: CallInspector, Sendable {
     }
   }
 
-  private func publish(_ keys: [ClientCall.Keys], _ complete: (inout ClientCall) -> Void) {
+  private func publish(_ keys: [ClientCall.Keys], _ fillIn: (inout ClientCall) -> Void) {
     guard router.monitor.isActive else { return }
     var summary = router.summary(of: RPCs.watch.path, from: peer)
     summary.keys = keys
-    complete(&summary)
+    fillIn(&summary)
     router.monitor.publish(summary)
   }
 }

@@ -57,7 +57,7 @@ struct BackendFile {
   }
 
   /// Throws if one of the two meta pages is damaged. Without a WAL, the last transaction may then be lost.
-  func checkLastTransaction() throws(EtcdError) {
+  func checkMetaPages() throws(EtcdError) {
     let transactions = transactions
     // IDs 0 and 1 belong to a newly written file, which has no later transaction to lose.
     if transactions.count == 1, transactions[0] > 1 { throw damage("a meta page of \(file.path) is damaged") }

@@ -27,7 +27,7 @@ public struct Backup: Sendable {
       }
       notes.append("salvaged \(counted(state.store.keyCount, "key")), up to revision \(state.store.revision)")
     }
-    let isIntactSnapshot = notes.isEmpty
+    let isIntactSnapshot = notes.isEmpty  // Every other source has added a note by now.
     if !isIntactSnapshot { addNoteAboutAlarms() }
   }
 
@@ -87,7 +87,7 @@ public struct Backup: Sendable {
       return
     }
     state = try file.checkpoint().state
-    try file.checkLastTransaction()
+    try file.checkMetaPages()
     notes.append(
       """
       \(path) has no SHA-256 checksum, so it may be the database file of a data directory; specify that directory \
@@ -100,7 +100,7 @@ public struct Backup: Sendable {
     let file = try folder.backendFile()
     let checkpoint = try file?.checkpoint() ?? .empty
     guard folder.hasLog else {
-      try file?.checkLastTransaction()
+      try file?.checkMetaPages()
       state = checkpoint.state
       return notes.append(folder.missingLogNote)
     }

@@ -96,7 +96,7 @@ struct LogReplay {
 
   private mutating func apply(_ command: LogCommand, by caller: Caller) {
     let hasLostData = lastExactRevision != nil
-    // Skip a compaction that could discard the last revision that is known to be correct.
+    // After a lost or uncommitted entry, skip compactions, which could discard the last revision known to be correct.
     if case .compaction = command, uncommitted != nil || hasLostData { return }
     guard hasLostData else {
       _ = state.apply(command, by: caller)

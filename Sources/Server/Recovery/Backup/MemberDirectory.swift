@@ -20,7 +20,7 @@ struct MemberDirectory {
     """
   }
 
-  /// Locates a member's files at or below `path`. Returns nil if that is no directory, and throws if it has no data.
+  /// Locates a member's files at or below `path`. Returns nil for a non-directory, and throws if it has no data.
   ///
   /// - Parameter remedy: the advice to give if the directory has no etcd data.
   init?(

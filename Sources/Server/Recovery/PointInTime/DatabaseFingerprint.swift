@@ -9,7 +9,7 @@ import Platform
 ///
 /// IDs can't show that a backup and a WAL belong together, because a restored cluster may have the IDs of the old one.
 struct DatabaseFingerprint {
-  /// The last entry that the database contains, and the revision after it.
+  /// The last entry that the database contains, and the revision that results from applying it.
   let index: UInt64
   let revision: Int64
   let membership: Membership
@@ -28,7 +28,7 @@ struct DatabaseFingerprint {
     }
   }
 
-  /// Reads the file in small parts, each between two writes of a running etcd. A record never changes, so the parts
+  /// Reads the file in parts that are small enough to fit between two writes of etcd. Records never change, so parts
   /// needn't be from the same moment. If a write moves their boundaries, the skipped records just go unchecked.
   init(_ file: BackendFile) throws(EtcdError) {
     var reader = PartReader(file: file)

@@ -6,7 +6,7 @@ import MVCC
 /// Applies committed entries to a backup, keeps the history that their compactions removed, and checks the result
 /// against the member's database.
 ///
-///     backup            last revision wanted            member's database        end of the WAL
+///     backup               target revision              member's database        end of the WAL
 ///       |---- all history is kept ----|---- only to check the result ----|
 ///
 /// Compactions are applied, because a transaction that reads a compacted revision must fail again. But their records
@@ -21,49 +21,49 @@ struct HistoryReplay {
   private var replay: LogReplay
   private let startRevision: Int64
   private let startCompaction: Int64
-  private let lastRevision: Int64?  // The last revision wanted; nil to replay the whole WAL.
-  private var stateAtLastRevision: ClusterState?
+  private let targetRevision: Int64?  // The last revision wanted; nil to replay the whole WAL.
+  private var stateAtTarget: ClusterState?
   private let database: DatabaseFingerprint?
   private let memoryLimit: Int
 
   /// What a revision needs in memory beyond its size in a database file.
   private static let bytesPerRevision = 100
 
-  init(onto backup: Checkpoint, until lastRevision: Int64?, database: DatabaseFingerprint?, memoryLimit: Int) {
+  init(onto backup: Checkpoint, until targetRevision: Int64?, database: DatabaseFingerprint?, memoryLimit: Int) {
     replay = LogReplay(onto: backup)
     revision = backup.state.store.revision
     startRevision = revision
     startCompaction = backup.state.store.compactedRevision
-    self.lastRevision = lastRevision
+    self.targetRevision = targetRevision
     self.database = database
     self.memoryLimit = memoryLimit
-    if revision == lastRevision { stateAtLastRevision = backup.state }
+    if revision == targetRevision { stateAtTarget = backup.state }
   }
 
-  var hasReachedLastRevision: Bool { stateAtLastRevision != nil }
+  var hasReachedTarget: Bool { stateAtTarget != nil }
   var membership: Membership { replay.state.membership }
   var notes: [String] { replay.notes }
 
   /// The result, with its whole history.
   var state: ClusterState {
-    var state = stateAtLastRevision ?? replay.state
+    var state = stateAtTarget ?? replay.state
     state.cancelCompactions(after: startCompaction)
     return state
   }
 
   mutating func apply(_ entry: RaftEntry) throws(ReplayFailure) {
     let lastIndexToVerify = database?.index ?? 0
-    if hasReachedLastRevision, entry.index > lastIndexToVerify { return }
+    if hasReachedTarget, entry.index > lastIndexToVerify { return }
     let applied = replay.apply(entry)
     guard replay.lost.isEmpty else { throw .damaged("WAL entry \(entry.index) cannot be read") }
     try verify(ifAt: entry.index)
-    if hasReachedLastRevision { replay.sweep() }  // The result is saved, so compacted records can be freed.
+    if hasReachedTarget { replay.sweep() }  // The result is saved, so compacted records can be freed.
     guard let applied, replay.state.store.revision > revision else { return }
     guard memoryInUse <= memoryLimit else { throw .tooLarge(limit: memoryLimit) }
     revision = replay.state.store.revision
-    if hasReachedLastRevision { return }
+    if hasReachedTarget { return }
     writers.add(applied, at: revision)
-    if revision == lastRevision { stateAtLastRevision = replay.state }
+    if revision == targetRevision { stateAtTarget = replay.state }
   }
 
   /// If `index` is the last entry in the member's database, compares the replayed state with that database.
@@ -92,8 +92,8 @@ struct HistoryReplay {
   private var memoryInUse: Int {
     let revisionCount = Int(replay.state.store.revision - max(startRevision, erasedRevision))
     let currentBytes = replay.state.store.byteCount + revisionCount * Self.bytesPerRevision
-    // `stateAtLastRevision` shares its records with the current state until compacted records are removed.
-    guard erasedRevision > startCompaction, let stateAtLastRevision else { return currentBytes }
-    return currentBytes + stateAtLastRevision.store.byteCount
+    // `stateAtTarget` shares its records with the current state until compacted records are removed.
+    guard erasedRevision > startCompaction, let stateAtTarget else { return currentBytes }
+    return currentBytes + stateAtTarget.store.byteCount
   }
 }

@@ -10,15 +10,15 @@ public struct PointInTimeRecovery {
   /// The memory that the replayed history may use, in bytes.
   var memoryLimit = SizeLimit.database.bytes
   private let directory: MemberDirectory
-  private let lastRevision: Int64?
+  private let targetRevision: Int64?
   private var backup: Checkpoint?
 
   /// - Parameters:
   ///   - path: a data directory, or a directory of WAL files.
-  ///   - lastRevision: where to stop; nil for the last committed entry.
-  public init(replaying path: String, on disk: any Disk = PosixDisk(), until lastRevision: Int64?) throws(EtcdError) {
+  ///   - targetRevision: where to stop; nil for the last committed entry.
+  public init(replaying path: String, on disk: any Disk = PosixDisk(), until targetRevision: Int64?) throws(EtcdError) {
     directory = try MemberDirectory(withWAL: path, on: disk)
-    self.lastRevision = lastRevision
+    self.targetRevision = targetRevision
   }
 
   /// Starts from a snapshot, a database file or the database of a data directory, instead of from an empty store.
@@ -39,21 +39,21 @@ public struct PointInTimeRecovery {
 
   public func run() throws(EtcdError) -> (data: Backup, writers: RevisionWriters) {
     // Read the database first, so that the WAL has every entry that it contains, even if the member is running.
-    let fingerprint = Result(catching: databaseFingerprint)
-    let database = try? fingerprint.get()
+    let fingerprintResult = Result(catching: databaseFingerprint)
+    let database = try? fingerprintResult.get()
     var log = CommittedLog(after: start.position.index)
-    var history = HistoryReplay(onto: start, until: lastRevision, database: database, memoryLimit: memoryLimit)
+    var history = HistoryReplay(onto: start, until: targetRevision, database: database, memoryLimit: memoryLimit)
     do throws(ReplayFailure) {
       try replay(&log, into: &history, appliedIndex: database?.index ?? 0)
-      if !history.isVerified { try checkOrigin(of: log, history, database) }
-      if let lastRevision, !history.hasReachedLastRevision { throw .afterEnd(lastRevision) }
+      if !history.isVerified { try checkSameCluster(of: log, history, database) }
+      if let targetRevision, !history.hasReachedTarget { throw .afterEnd(targetRevision) }
     } catch {
       throw rootCause(of: error, log, history, database).error(
         in: directory.path, after: start.state.store.revision...history.revision, hasBackup: backup != nil)
     }
     let state = history.state
     var notes = [spanNote(of: state)] + history.notes
-    if lastRevision == nil, !log.pending.isEmpty {
+    if targetRevision == nil, !log.pending.isEmpty {
       let entries = counted(log.pending.count, "entry", "entries")
       notes.append(
         """
@@ -61,10 +61,10 @@ public struct PointInTimeRecovery {
         after a delay, so if a recent write is missing, try again
         """)
     }
-    if lastRevision == nil, let database, database.revision > state.store.revision {
+    if targetRevision == nil, let database, database.revision > state.store.revision {
       notes.append("warning: the WAL ends before the member's database, which is at revision \(database.revision)")
     }
-    if backup != nil, !history.isVerified { notes.append(Self.unverifiedWarning(fingerprint)) }
+    if backup != nil, !history.isVerified { notes.append(Self.unverifiedWarning(fingerprintResult)) }
     return (Backup(state: state, notes: notes), history.writers)
   }
 
@@ -73,13 +73,13 @@ public struct PointInTimeRecovery {
   private func replay(
     _ log: inout CommittedLog, into history: inout HistoryReplay, appliedIndex: UInt64
   ) throws(ReplayFailure) {
-    if let lastRevision, lastRevision < history.revision { throw .beforeBackup(lastRevision) }
+    if let targetRevision, targetRevision < history.revision { throw .beforeBackup(targetRevision) }
     try history.verify(ifAt: log.index)
     do throws(ReplayFailure) {
       try log.read(directory, appliedIndex: appliedIndex) { entry throws(ReplayFailure) in try history.apply(entry) }
     } catch {
       // Ignore a failure that only affects revisions after the requested one.
-      guard error.keepsEarlierRevisionsValid, history.hasReachedLastRevision else { throw error }
+      guard error.keepsEarlierRevisionsValid, history.hasReachedTarget else { throw error }
     }
     try history.verifyRecords()
   }
@@ -108,7 +108,7 @@ public struct PointInTimeRecovery {
   }
 
   /// The weaker checks that remain if the database can't confirm the replay.
-  private func checkOrigin(
+  private func checkSameCluster(
     of log: CommittedLog, _ history: HistoryReplay, _ database: DatabaseFingerprint?
   ) throws(ReplayFailure) {
     guard let backup else { return }
@@ -121,7 +121,7 @@ public struct PointInTimeRecovery {
   }
 
   /// Replaces `failure` with `.restored` or `.otherCluster` if that is the real cause. A WAL from a restored or
-  /// different cluster usually fails with a gap or a mismatch before `checkOrigin` can run.
+  /// different cluster usually fails with a gap or a mismatch before `checkSameCluster` can run.
   private func rootCause(
     of failure: ReplayFailure, _ log: CommittedLog, _ history: HistoryReplay, _ database: DatabaseFingerprint?
   ) -> ReplayFailure {

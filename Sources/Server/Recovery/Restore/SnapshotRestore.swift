@@ -39,7 +39,7 @@ extension SnapshotRestore {
         preconditionFailure("\(name) is not among the initial members")
       }
       let membership = Membership(members: members, removed: [], clusterVersion: "")
-      // All members begin their logs with the same entries, in the order of the members' IDs.
+      // The new WAL has one entry for each member, so its last index is the number of members.
       let position = LogPosition(index: UInt64(members.count), term: 1)
 
       try disk.createDirectory(FolderStorage.snapshotDirectory(folder))

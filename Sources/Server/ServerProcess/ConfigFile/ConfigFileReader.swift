@@ -33,7 +33,7 @@ enum ConfigFileReader {
     do throws(Document.Flaw) { node = try Document(configuration: text) } catch {
       throw environmentFileError(in: text, refusal) ?? refusal(error.place, error.text)
     }
-    let isScalar = node.bytes != nil && node.meaning != .null  // A file of environment variables can parse as one.
+    let isScalar = node.bytes != nil && node.meaning != .null  // `ETCD_NAME=a` lines can parse as a scalar.
     if isScalar, let problem = environmentFileError(in: text, refusal) { throw problem }
     func warnOfRepeat(_ member: Document.Member) {
       log(

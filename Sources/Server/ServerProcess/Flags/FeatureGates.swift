@@ -6,7 +6,7 @@ import Metrics
 enum FeatureGates {
   private enum Feature {
     case flag(String)  // Equivalent to the experimental flag of this name.
-    case fixed(because: String)  // Accepted, but without effect.
+    case ignored(because: String)  // Accepted, but without effect.
   }
 
   private static let features: [String: Feature] = [
@@ -16,11 +16,11 @@ enum FeatureGates {
     "LeaseCheckpointPersist": .flag("experimental-enable-lease-checkpoint-persist"),
     "StopGRPCServiceOnDefrag": .flag("experimental-stop-grpc-service-on-defrag"),
     "TxnModeWriteWithSharedBuffer": .flag("experimental-txn-mode-write-with-shared-buffer"),
-    "AllAlpha": .fixed(because: "features must be enabled individually"),
-    "AllBeta": .fixed(because: "features must be enabled individually"),
-    "FastLeaseKeepAlive": .fixed(because: "leases are always renewed immediately"),
-    "PriorityRequest": .fixed(because: "requests are processed in the order of their arrival"),
-    "SetMemberLocalAddr": .fixed(because: "the operating system chooses the local address"),
+    "AllAlpha": .ignored(because: "features must be enabled individually"),
+    "AllBeta": .ignored(because: "features must be enabled individually"),
+    "FastLeaseKeepAlive": .ignored(because: "leases are always renewed immediately"),
+    "PriorityRequest": .ignored(because: "requests are processed in the order of their arrival"),
+    "SetMemberLocalAddr": .ignored(because: "the operating system chooses the local address"),
   ]
 
   /// The features that etcd marks as beta; the others are alpha.
@@ -36,7 +36,7 @@ enum FeatureGates {
     for (name, feature) in features {
       var isEnabled = builtIn.contains(name)
       if case .flag(let flagName) = feature, let flag = FlagTable.flag(flagName), flag.effect == .used {
-        isEnabled = GoValue.bool(values[flag] ?? flag.standard)!
+        isEnabled = GoValue.bool(values[flag] ?? flag.defaultValue)!
       }
       gauges[name, beta.contains(name) ? "BETA" : "ALPHA"].set(isEnabled ? 1 : 0)
     }
@@ -64,9 +64,9 @@ enum FeatureGates {
   }
 
   /// The features in a valid value that have no effect, with the reason.
-  static func fixed(in text: String) -> [(feature: String, reason: String)] {
+  static func ignored(in text: String) -> [(feature: String, reason: String)] {
     pairs(text).compactMap { name, value in
-      guard case .fixed(let reason)? = features[name], let value else { return nil }
+      guard case .ignored(let reason)? = features[name], let value else { return nil }
       return ("\(name)=\(value)", reason)
     }
   }

@@ -5,7 +5,7 @@ import GoText
 struct FlagFormat<Value: Sendable>: Sendable {
   let kind: ServerFlag.Kind
   let write: @Sendable (Value) -> String
-  /// Reads a valid text. Nil leaves the default.
+  /// Reads a valid text. If it returns nil, the setting keeps its default.
   let read: @Sendable (String, FlagValues.Source) throws -> Value?
 }
 
@@ -44,7 +44,7 @@ extension FlagFormat where Value: AdditiveArithmetic & Comparable {
   }
 
   /// This format for an optional setting: 0 reads as `.some(nil)`, which replaces the default with "off".
-  fileprivate var optional: FlagFormat<Value?> {
+  fileprivate var zeroMeansOff: FlagFormat<Value?> {
     .init(kind: kind, write: { write($0 ?? .zero) }) { text, source in .some(try positive.read(text, source)) }
   }
 }
@@ -61,10 +61,10 @@ extension FlagFormat<Duration> {
   }
 }
 
-extension FlagFormat<Duration?> { static let interval = FlagFormat<Duration>.duration.optional }
+extension FlagFormat<Duration?> { static let interval = FlagFormat<Duration>.duration.zeroMeansOff }
 
 extension FlagFormat<Int?> {
-  static let count = FlagFormat<Int>.unsigned().optional
+  static let count = FlagFormat<Int>.unsigned().zeroMeansOff
   /// For a flag whose absence doesn't mean the same as 0.
   static let countIfGiven = Self(kind: .unsigned, write: { $0?.description ?? "" }) { text, _ in
     Int(clamping: try GoValue.unsigned(text))

@@ -35,7 +35,7 @@ struct FlagReader {
         throw .refusal("flag provided but not defined: -\(name)")
       }
       var text = parts.count == 2 ? parts[1] : nil
-      if text == nil, flag.kind.standsAlone {
+      if text == nil, flag.kind.hasOptionalValue {
         text = "true"
       } else if text == nil, position < arguments.count {
         text = arguments[position]
@@ -47,7 +47,7 @@ struct FlagReader {
         let preposition = flag.kind == .bool ? "for" : "for flag"
         throw .refusal("invalid \(kind) \(GoValue.quoted(text)) \(preposition) -\(name): \(problem)")
       }
-      take(flag, text)
+      store(flag, text)
     }
     rest = Array(arguments[position...])
     return .values
@@ -59,7 +59,7 @@ struct FlagReader {
     return FlagTable.flag(name)
   }
 
-  private mutating func take(_ flag: ServerFlag, _ text: String) {
+  private mutating func store(_ flag: ServerFlag, _ text: String) {
     switch flag.name {
     case FlagTable.configFile.name: configFile = text
     case FlagTable.version.name: wantsVersion = GoValue.bool(text)!

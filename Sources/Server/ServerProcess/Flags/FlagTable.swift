@@ -35,18 +35,18 @@ enum FlagTable {
 
   // MARK: Why a flag has no effect
 
-  private static let alwaysDefault = ServerFlag.Effect.none(because: "etch always uses etcd's default value")
-  private static let noDowngrade = ServerFlag.Effect.none(because: "downgrades are not supported")
-  private static let noBackend = ServerFlag.Effect.none(
+  private static let alwaysDefault = ServerFlag.Effect.ignored(because: "etch always uses etcd's default value")
+  private static let noDowngrade = ServerFlag.Effect.ignored(because: "downgrades are not supported")
+  private static let noBackend = ServerFlag.Effect.ignored(
     because: "the store is in memory; there is no bbolt backend to tune")
   private static let noDiscovery = ServerFlag.Effect.refused(
     because: "etch has no cluster discovery",
     remedy: "start each member with the same list of all members: --initial-cluster NAME=PEER-URL,NAME=PEER-URL")
-  private static let unusedWithoutDiscovery = ServerFlag.Effect.none(because: "etch has no cluster discovery")
-  private static let noTracing = ServerFlag.Effect.none(because: "etch doesn't export traces")
-  private static let noV2 = ServerFlag.Effect.none(because: "the v2 API is not served")
-  private static let noProxy = ServerFlag.Effect.none(because: "etch has no v2 proxy")
-  private static let etcdIgnores = ServerFlag.Effect.none(because: "etcd ignores it too")
+  private static let unusedWithoutDiscovery = ServerFlag.Effect.ignored(because: "etch has no cluster discovery")
+  private static let noTracing = ServerFlag.Effect.ignored(because: "etch doesn't export traces")
+  private static let noV2 = ServerFlag.Effect.ignored(because: "the v2 API is not served")
+  private static let noProxy = ServerFlag.Effect.ignored(because: "etch has no v2 proxy")
+  private static let etcdIgnores = ServerFlag.Effect.ignored(because: "etcd ignores it too")
 
   // MARK: Sections
 
@@ -77,7 +77,7 @@ enum FlagTable {
     listenClientURLs,
     ServerFlag(
       "max-snapshots", .unsigned, "5", "the maximum number of snapshot files to keep",
-      .none(because: "etch keeps only the latest snapshot")),
+      .ignored(because: "etch keeps only the latest snapshot")),
     ServerFlag(
       "max-wals", \.node.retention.walCount, .countIfGiven,
       "the number of WAL files to keep if the disk has room, or 0 for all; by default, only those that recovery needs"),
@@ -108,7 +108,7 @@ enum FlagTable {
     ServerFlag(
       "socket-reuse-address", .bool, "false",
       "allow listening on a port that still has connections in TIME_WAIT (SO_REUSEADDR)",
-      .none(because: "etch always sets this option")),
+      .ignored(because: "etch always sets this option")),
     ServerFlag(
       "raft-read-timeout", \.peerReadTimeout, .duration, "the read timeout of connections to peers; at least 5s"),
     ServerFlag(
@@ -200,10 +200,10 @@ enum FlagTable {
     ServerFlag("key-file", \.clients.keyFile, .path, "the private key for --cert-file (PEM)"),
     ServerFlag(
       "client-cert-file", .text, "", "the client certificate that etcd uses to connect to itself",
-      .none(because: "etch's JSON gateway needs no connection to the server")),
+      .ignored(because: "etch's JSON gateway needs no connection to the server")),
     ServerFlag(
       "client-key-file", .text, "", "the private key for --client-cert-file",
-      .none(because: "etch's JSON gateway needs no connection to the server")
+      .ignored(because: "etch's JSON gateway needs no connection to the server")
     ),
     ServerFlag("client-cert-auth", \.clients.requiresCertificate, .bool, "require a certificate from clients"),
     ServerFlag(
@@ -279,7 +279,7 @@ enum FlagTable {
       "metrics", \.metrics, .text(),
       "the level of detail of the metrics: basic, or extensive to add gRPC latency histograms"),
     ServerFlag(
-      "enable-pprof", .bool, "false", "serve Go profiles", .none(because: "there is no Go runtime to profile")),
+      "enable-pprof", .bool, "false", "serve Go profiles", .ignored(because: "there is no Go runtime to profile")),
     ServerFlag("enable-grpc-gateway", \.http.hasGateway, .bool, "serve the JSON gateway"),
     ServerFlag("logger", \.log.logger, .text(), "the logger to use; only zap is supported"),
     ServerFlag(
@@ -332,7 +332,7 @@ enum FlagTable {
       "replicate the remaining TTL of leases every 5 minutes, so that a leader election doesn't reset it"),
     ServerFlag(
       "experimental-enable-lease-checkpoint-persist", .bool, "false", "persist the remaining TTL of leases",
-      .none(because: "etch always persists lease checkpoints")),
+      .ignored(because: "etch always persists lease checkpoints")),
     ServerFlag(
       "experimental-compaction-batch-limit", since36: "compaction-batch-limit", .integer, "1000",
       "the maximum number of revisions to delete in each compaction batch", noBackend),
@@ -357,7 +357,7 @@ enum FlagTable {
       .duration.positive, "log a warning if a unary gRPC request takes longer than this"),
     ServerFlag(
       "experimental-memory-mlock", since36: "memory-mlock", .bool, "false", "keep bbolt's pages in memory",
-      .none(because: "all data is in memory; turn swap off to keep it there")),
+      .ignored(because: "all data is in memory; turn swap off to keep it there")),
     ServerFlag(
       "experimental-txn-mode-write-with-shared-buffer", .bool, "true", "use a shared read buffer in write transactions",
       noBackend),
@@ -369,7 +369,7 @@ enum FlagTable {
       noBackend),
     ServerFlag(
       "experimental-stop-grpc-service-on-defrag", .bool, "false", "stop serving clients during defragmentation",
-      .none(because: "defragmentation doesn't block requests in etch")),
+      .ignored(because: "defragmentation doesn't block requests in etch")),
     ServerFlag(
       "experimental-snapshot-catchup-entries", since36: "snapshot-catchup-entries", .unsigned, "5000",
       "the number of Raft entries to keep so that slow followers can catch up", alwaysDefault),
@@ -381,7 +381,7 @@ enum FlagTable {
       "force a new single-member cluster from this member's data, removing all other members"),
     ServerFlag(
       "unsafe-no-fsync", .bool, "false", "acknowledge writes before they are synced to disk",
-      .none(because: "every write is synced before it is acknowledged")),
+      .ignored(because: "every write is synced before it is acknowledged")),
   ]
 
   private static let deprecated =
@@ -397,13 +397,13 @@ enum FlagTable {
         "proxy-write-timeout", .unsigned, "5000", "a timing setting of the v2 proxy, in milliseconds", noProxy),
       ServerFlag("proxy-read-timeout", .unsigned, "0", "a timing setting of the v2 proxy, in milliseconds", noProxy),
       ServerFlag("debug", \.log.isDebug, .bool, "etcd 3.4's name for --log-level debug"),
-      ServerFlag("log-output", \.log.oldOutputs, .list(), "etcd 3.4's name for --log-outputs"),
+      ServerFlag("log-output", \.log.legacyOutputs, .list(), "etcd 3.4's name for --log-outputs"),
       ServerFlag(
         "log-package-levels", .text, "", "per-package log levels in etcd 3.4",
-        .none(because: "etch has no per-package log levels")),
+        .ignored(because: "etch has no per-package log levels")),
     ]
     + [
       "cluster-active-size", "cluster-remove-delay", "cluster-sync-interval", "config", "force", "max-result-buffer",
       "max-retry-attempts", "peer-heartbeat-interval", "peer-election-timeout", "retry-interval", "snapshot", "v", "vv",
-    ].map { ServerFlag($0, .ignored, "", "a flag of etcd 0.4", etcdIgnores) }
+    ].map { ServerFlag($0, .obsolete, "", "a flag of etcd 0.4", etcdIgnores) }
 }

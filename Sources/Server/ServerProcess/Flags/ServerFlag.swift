@@ -21,27 +21,27 @@ package struct ServerFlag: Sendable {
     case oneOf([String])
     /// See ``FeatureGates``.
     case features
-    /// Accepts any value, but only after `=`.
-    case ignored
+    /// A flag of etcd 0.4. It accepts any value, but only after `=`.
+    case obsolete
 
-    /// True if the value must follow `=`, and is not read from the next word.
-    var standsAlone: Bool { self == .bool || self == .ignored }
+    /// Whether the flag may appear without a value. If so, the next word is never its value; that must follow `=`.
+    var hasOptionalValue: Bool { self == .bool || self == .obsolete }
   }
 
   enum Effect: Sendable, Equatable {
     case used
     /// The flag is accepted so that existing scripts keep working. The log says that it has no effect, and why.
-    case none(because: String)
+    case ignored(because: String)
     /// etch lacks the feature, so the server refuses to start unless the flag has its default value.
     case refused(because: String, remedy: String)
   }
 
   package var name: String
   /// The flag's new name, if etcd 3.6 renamed it. Both names are accepted, also as variables and in a config file.
-  var laterName: String?
+  var newName: String?
   package var kind: Kind
   /// The default value, as it would be typed.
-  var standard: String
+  var defaultValue: String
   package var summary: String
   var effect: Effect
   /// Stores a valid value in the settings.
@@ -54,24 +54,24 @@ package struct ServerFlag: Sendable {
 
   /// Creates a flag that sets `property`. Values are validated before they are assigned, so reading them can't fail.
   init<Value>(
-    _ name: String, since36 laterName: String? = nil, _ property: any WritableKeyPath<ServerSettings, Value> & Sendable,
+    _ name: String, since36 newName: String? = nil, _ property: any WritableKeyPath<ServerSettings, Value> & Sendable,
     _ format: FlagFormat<Value>, _ summary: String, _ effect: Effect = .used
   ) {
     self.init(
-      name, since36: laterName, format.kind, format.write(ServerSettings.standard[keyPath: property]), summary, effect)
+      name, since36: newName, format.kind, format.write(ServerSettings.standard[keyPath: property]), summary, effect)
     assign = { text, source, settings in
       if let value = try! format.read(text, source) { settings[keyPath: property] = value }
     }
   }
 
   init(
-    _ name: String, since36 laterName: String? = nil, _ kind: Kind, _ standard: String, _ summary: String,
+    _ name: String, since36 newName: String? = nil, _ kind: Kind, _ defaultValue: String, _ summary: String,
     _ effect: Effect = .used
   ) {
     self.name = name
-    self.laterName = laterName
+    self.newName = newName
     self.kind = kind
-    self.standard = standard
+    self.defaultValue = defaultValue
     self.summary = summary
     self.effect = effect
   }
@@ -80,24 +80,24 @@ package struct ServerFlag: Sendable {
   var explanation: String {
     switch effect {
     case .used: summary
-    case .none(let reason): "\(summary) (accepted but ignored: \(reason))"
+    case .ignored(let reason): "\(summary) (accepted but ignored: \(reason))"
     case .refused(let reason, _): "\(summary) (not supported: \(reason))"
     }
   }
 
   /// All names, the latest first.
-  var names: [String] { [laterName, name].compactMap { $0 } }
+  var names: [String] { [newName, name].compactMap { $0 } }
 
   var variable: String { Self.variable(of: name) }
 
   static func variable(of name: String) -> String { "ETCD_" + String(name.uppercased().map { $0 == "-" ? "_" : $0 }) }
 
   /// True if a valid value is empty or means the same as the default.
-  func isStandard(_ text: String) -> Bool {
-    if text.isEmpty || text == standard { return true }
+  func isDefault(_ text: String) -> Bool {
+    if text.isEmpty || text == defaultValue { return true }
     switch kind {
-    case .bool: return GoValue.bool(text) == GoValue.bool(standard)
-    case .duration: return (try? GoValue.duration(text)) == (try? GoValue.duration(standard))
+    case .bool: return GoValue.bool(text) == GoValue.bool(defaultValue)
+    case .duration: return (try? GoValue.duration(text)) == (try? GoValue.duration(defaultValue))
     default: return false
     }
   }
@@ -105,7 +105,7 @@ package struct ServerFlag: Sendable {
   /// The error in a value, in the words of Go's flag package and of etcd; nil if it is valid.
   func problem(with text: String) -> String? {
     switch kind {
-    case .text, .list, .names, .ignored: return nil
+    case .text, .list, .names, .obsolete: return nil
     case .bool: return GoValue.bool(text) == nil ? "parse error" : nil
     case .unsigned: return GoValue.problem { () throws(GoValue.Problem) in _ = try GoValue.unsigned(text) }
     case .integer: return GoValue.problem { () throws(GoValue.Problem) in _ = try GoValue.integer(text) }

@@ -32,10 +32,10 @@ struct ServerHelp {
     var text = usage
     text += "\n\(Self.environmentNote)\n"
     for section in FlagTable.sections {
-      let flags = section.flags.filter { $0.kind != .ignored }
+      let flags = section.flags.filter { $0.kind != .obsolete }
       text += "\n\(section.title):\n"
       for flag in flags {
-        let heading = "\(flag.names.map { "--\($0)" }.joined(separator: ", ")) '\(flag.standard)'"
+        let heading = "\(flag.names.map { "--\($0)" }.joined(separator: ", ")) '\(flag.defaultValue)'"
         text += Self.wrapped(heading, indent: "  ") + Self.wrapped(flag.explanation, indent: "    ")
       }
     }

@@ -21,9 +21,9 @@ struct ServerManual {
       """)
     for section in FlagTable.sections {
       page.section("FLAGS: \(section.title.uppercased())")
-      for flag in section.flags where flag.kind != .ignored {
+      for flag in section.flags where flag.kind != .obsolete {
         let names = flag.names.map { "--\($0)" }.joined(separator: ", ")
-        page.item(names + (flag.standard.isEmpty ? "" : " (default \(flag.standard))"), flag.explanation)
+        page.item(names + (flag.defaultValue.isEmpty ? "" : " (default \(flag.defaultValue))"), flag.explanation)
       }
     }
     page.section("ENVIRONMENT")

@@ -13,7 +13,7 @@ extension ServerFlag {
       guard let flag = FlagTable.flag(String(parts[0].drop { $0 == "-" })) else { continue }
       if parts.count == 2 {
         words[index] = "\(parts[0])=\(flag.logged(String(parts[1])))"
-      } else if index + 1 < words.count, !flag.kind.standsAlone {
+      } else if index + 1 < words.count, !flag.kind.hasOptionalValue {
         words[index + 1] = flag.logged(commandLine[index + 1])
       }
     }

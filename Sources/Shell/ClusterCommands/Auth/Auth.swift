@@ -24,7 +24,7 @@ extension Command {
     } catch  where error.message == EtcdError.rootUserMissing {
       throw error.explained(remedy: "create the root user first", run: ["user add root"])
     } catch {
-      // Without this clause, the compiler of Swift 6.2 crashes.
+      // Keep this redundant clause, because the Swift 6.2 compiler crashes without it.
       throw error
     }
     invocation.report("Authentication Enabled", ["enabled": .flag(true)])

@@ -135,7 +135,7 @@ enum PermissionScope: String, CommandOptions {
     let bounds = zip(arguments.command.parameters, arguments.words).compactMap { parameter, word in
       parameter.kind == .key ? word : nil
     }
-    // etcdctl ignores the endkey argument if the key is empty.
+    // Refuse an end key with either flag, unless the key is empty, in which case etcdctl ignores the end key.
     if self != .keyOrRange, bounds.count == 2, !bounds[0].bytes.isEmpty {
       throw ShellError.badArguments("unexpected endkey argument with --\(rawValue) flag", at: bounds[1])
     }

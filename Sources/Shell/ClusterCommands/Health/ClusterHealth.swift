@@ -18,7 +18,7 @@ extension Command {
     try await invocation.checkMembersAreKnown()
     let diagnosis = Diagnosis(await invocation.session.examiner(through: invocation.etcd).examine())
     try Task.checkCancellation()
-    let members = invocation.withTrueAddresses(diagnosis.observation.members)
+    let members = invocation.withActualAddresses(diagnosis.observation.members)
     let checks = members.map { member in
       diagnosis.observation.check(
         member, at: invocation.etcd.addresses(of: member, among: members),

@@ -4,7 +4,7 @@ import ShellOutput
 
 extension Observation.Condition {
   /// The text that a table shows in place of a member's status; nil if the status is available. Scripts see it too.
-  var absence: String? {
+  var statusPlaceholder: String? {
     switch self {
     case .serving, .leaderless, .stalled: nil
     case .down, .unknown, .unstarted: "no answer"
@@ -19,7 +19,7 @@ extension Observation.Condition {
     switch self {
     case .leaderless: "no leader"
     case .stalled, .unstarted, .unknown: rawValue
-    case .serving, .down, .unreachable, .refusing, .foreign: absence
+    case .serving, .down, .unreachable, .refusing, .foreign: statusPlaceholder
     }
   }
 

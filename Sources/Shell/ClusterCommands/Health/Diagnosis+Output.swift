@@ -27,7 +27,8 @@ extension Diagnosis {
   /// Prints the members, the number of failures that the cluster can tolerate, and the verdict.
   func show(for invocation: Invocation, withCertificates: Bool = false) throws {
     let console = invocation.console
-    try invocation.show(invocation.personReadsResults ? membersForPerson : members(isForProgram: false).forPipe)
+    try invocation.show(
+      invocation.personReadsResults ? membersForPerson : members(isForProgram: false).withScriptColumnsOnly)
     console.writeLine("")
     if invocation.personReadsResults {
       // Certificate dates are omitted for an unhealthy cluster, to leave room for the findings.
@@ -36,7 +37,7 @@ extension Diagnosis {
       if let latencyText { lines.append(latencyText) }
       for line in lines { console.writeLine(console.fitted(line)) }
     }
-    // Fault tolerance is not reported for a single embedded node, or to a script for a single member on localhost.
+    // Show the fault tolerance of a single member only if it is on the network, or if a person is checking a server.
     let personChecksServer = invocation.personReadsResults && !invocation.session.node.isEmbedded
     let showsTolerance = observation.members.count > 1 || observation.isLoneMemberOnNetwork || personChecksServer
     if let tolerance = faultToleranceText, showsTolerance {
@@ -129,7 +130,7 @@ extension Diagnosis {
       fields["name"] = .text(member.title)
       fields["learner"] = .flag(probe.isLearner)
     }
-    if condition.absence != nil { return fields }
+    if condition.statusPlaceholder != nil { return fields }
 
     fields["term"] = .number(probe.term)
     fields["index"] = .number(probe.status?.raftIndex)
@@ -145,7 +146,7 @@ extension Diagnosis {
 
   private func leaderField(of probe: Probe, isForProgram: Bool) -> Records.Field {
     let condition = observation.condition(of: probe)
-    if let absence = condition.absence { return isForProgram ? .nothing : .text(absence) }
+    if let statusPlaceholder = condition.statusPlaceholder { return isForProgram ? .nothing : .text(statusPlaceholder) }
     if probe.isLearner {
       guard isForProgram else { return .text("learner") }
       return condition == .serving ? .flag(false) : .nothing
@@ -186,7 +187,7 @@ extension Records {
   }
 
   /// The table of members without `name` and the columns after it. Scripts depend on exactly the remaining columns.
-  fileprivate var forPipe: Records {
+  fileprivate var withScriptColumnsOnly: Records {
     let end = names.firstIndex(of: "name")!
     return Records(Array(names[..<end]), rows: rows.map { Array($0[..<end]) })
   }

@@ -27,8 +27,8 @@ extension Command {
     try await invocation.show(.endpointHealth(results))
     if results.allSatisfy(\.isHealthy) { return }
     // Kine, which emulates etcd on an SQL database, always fails the alarm check. Name it as the cause.
-    let lacksOnlyAlarms = results.allSatisfy { $0.error == missingAlarmList }
-    if lacksOnlyAlarms, let list = try? await etcd.memberList(MemberListRequest()), Kine.isListed(in: list.members) {
+    let lacksOnlyAlarmList = results.allSatisfy { $0.error == missingAlarmList }
+    if lacksOnlyAlarmList, let list = try? await etcd.memberList(MemberListRequest()), Kine.isListed(in: list.members) {
       throw ShellError("unhealthy cluster", cause: "reads work, but there is no alarm list: \(Kine.description)")
     }
     throw ShellError("unhealthy cluster")
@@ -83,7 +83,7 @@ extension Command {
     }
     if releases.allSatisfy({ $0 == .etcd35 }) { for index in hashes.indices { hashes[index].hash.hashRevision = 0 } }
     try await invocation.show(.endpointHashKV(hashes))
-    // Without a warning, an operator might replace a healthy member because its hash differs.
+    // Warn if the hashes cover different revisions, so that nobody replaces a healthy member over a differing hash.
     let firstRevisions = Set(hashes.map(\.hash.compactRevision))
     let lastRevisions = revision == 0 ? Set(hashes.map(\.hash.header.revision)) : [revision]
     if firstRevisions.count > 1 || lastRevisions.count > 1, invocation.session.conventions.warnsOfUnlikeHashes {

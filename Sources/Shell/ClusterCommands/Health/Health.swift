@@ -41,13 +41,13 @@ extension Command {
     try invocation.show(diagnosis.record, asTable: Records(diagnosis.findings)) {
       try diagnosis.show(for: invocation, withCertificates: true)
     }
-    if diagnosis.monitorStatus != 0 { throw ExitAfterReport(status: diagnosis.monitorStatus) }
+    if diagnosis.nagiosExitStatus != 0 { throw ExitAfterReport(status: diagnosis.nagiosExitStatus) }
   }
 }
 
 extension Diagnosis {
   /// The exit status according to the Nagios plugin convention.
-  fileprivate var monitorStatus: Int32 {
+  fileprivate var nagiosExitStatus: Int32 {
     switch severity {
     case .note: 0
     case .warning, .degraded: 1

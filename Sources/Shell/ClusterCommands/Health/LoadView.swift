@@ -12,14 +12,14 @@ struct LoadView: ScreenView {
   struct Request: Sendable { var last: Observation }
   typealias Answer = Result<Observation, ShellError>
 
-  private static let historyMax = 1000
+  private static let maxHistoryCount = 1000
   private static let layout = TableLayout(
     ["member": .memberName, "leader": .essential, "writes/s": .high, "fsync ms": .high, "lag": .high, "size": .high],
     remedy: "widen the terminal", keepsEmptyColumns: true)
   /// The width of the label, and of the current value, before a sparkline.
   private static let captionWidth = 10
   /// The width reserved for the maximum after a sparkline.
-  private static let maximumWidth = 20
+  private static let peakLabelWidth = 20
 
   /// The name of the cluster, for the header.
   let place: String
@@ -75,7 +75,7 @@ struct LoadView: ScreenView {
         let values = activities.compactMap { value(curve, of: $0) }
         guard let highest = values.max() else { continue }
         history[curve, default: []].append(highest)
-        if history[curve]!.count > Self.historyMax { history[curve]!.removeFirst() }
+        if history[curve]!.count > Self.maxHistoryCount { history[curve]!.removeFirst() }
       }
     case .failure(let error): problem = [error.message, error.cause].compactMap(\.self).joined(separator: ": ")
     }
@@ -127,14 +127,14 @@ struct LoadView: ScreenView {
       .text(text(activity.syncTime)), .number(activity.lag), activity.probe.size.map { .size($0) } ?? .nothing,
     ]
     let member = [condition.field(activity.probe.name), condition.leaderField(isLeader: activity.isLeader)]
-    return member + figures.map { condition.absence == nil ? $0 : .nothing }
+    return member + figures.map { condition.statusPlaceholder == nil ? $0 : .nothing }
   }
 
   private var curves: [ScreenLine] {
     Curve.allCases.compactMap { curve in
       guard let values = history[curve], let latest = values.last else { return nil }
       let format = { (value: Double) in curve == .size ? sizeText(Int64(value)) : Self.text(value) }
-      let shown = values.suffix(max(1, size.columns - 2 * Self.captionWidth - Self.maximumWidth))
+      let shown = values.suffix(max(1, size.columns - 2 * Self.captionWidth - Self.peakLabelWidth))
       return ScreenLine(curve.rawValue).fitted(to: Self.captionWidth)
         + ScreenLine(format(latest)).fitted(to: Self.captionWidth)
         + ScreenLine(Self.curve(shown), TerminalStyle.key)

@@ -82,9 +82,9 @@ struct MemberActivity: Sendable {
   }
 
   private func row(isForProgram: Bool) -> [Records.Field] {
-    if let absence = condition.absence {
+    if let statusPlaceholder = condition.statusPlaceholder {
       let emptyMeasurements = [Records.Field](repeating: .nothing, count: 6)
-      return [.text(probe.endpoint), isForProgram ? .nothing : condition.field(absence)] + emptyMeasurements
+      return [.text(probe.endpoint), isForProgram ? .nothing : condition.field(statusPlaceholder)] + emptyMeasurements
     }
     func field(_ number: Double?) -> Records.Field { number.map { .decimal($0) } ?? .nothing }
     return [

@@ -38,7 +38,7 @@ extension Records {
   /// The Raft status that each remote member reports.
   fileprivate init(raftOf etcd: any Etcd) async throws {
     let members = try await etcd.memberList(MemberListRequest()).members
-    // Members may advertise addresses that cannot be reached from here, so prefer the endpoints in use.
+    // Members may advertise addresses that cannot be reached from here, so ask the endpoints in use first.
     let endpointStatuses = await askAll(etcd.endpoints) { try? await etcd.status(StatusRequest(), at: $0) }
       .compactMap { $0 }
     let statuses = await askAll(members) { member -> StatusResponse? in

@@ -254,7 +254,7 @@ private struct LabControl {
     get throws(ShellError) {
       guard words.map(\.text) == ["all"] else { return false }
       let names = try lab.members.map(\.name)
-      let mayNameNewMember = names.contains("") && !invocation.isTypedAtPrompt
+      let mayNameNewMember = names.contains("") && !invocation.isTypedAtPrompt  // An unnamed member has the name "".
       return !names.contains("all") && !mayNameNewMember
     }
   }
@@ -280,7 +280,7 @@ private struct LabControl {
     }
     let deadline = ContinuousClock.now + (CommandTimeout.current ?? .seconds(30))
     let nodes = try names(.up)
-    // Each attempt is short, because a read that was sent to the old leader is never answered.
+    // Limit each attempt to a second, because a read that was sent to the old leader is never answered.
     for name in nodes {
       while await CommandTimeout.$current.withValue(.seconds(1), operation: { await !isServing(name) }) {
         guard ContinuousClock.now < deadline else {
@@ -304,7 +304,7 @@ private struct LabControl {
     return (try? await invocation.etcd.call(RPCs.range, request, at: name)) != nil
   }
 
-  /// Resolves `word`, or `name` if that is a part of it, to a node's name. `leader` stands for the current leader.
+  /// Resolves `name`, which defaults to the whole `word`, to a node. `leader` stands for the current leader.
   func node(_ word: Word, _ name: String? = nil) async throws -> String {
     let name = name ?? word.text
     let names = try lab.members.map(\.name).filter { !$0.isEmpty }

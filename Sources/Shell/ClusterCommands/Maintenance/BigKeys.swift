@@ -9,18 +9,18 @@ import ShellOutput
 import ShellTerminal
 
 extension Command {
-  static let listedKeys = Flag.integer("limit", default: 10, "maximum number of keys to list")
+  static let keyLimit = Flag.integer("limit", default: 10, "maximum number of keys to list")
 
   package static let bigKeys = Command(
     "bigkeys", group: .maintenance, summary: "Lists the keys with the largest values",
-    parameters: [.prefix(optional: true)], flags: [listedKeys],
+    parameters: [.prefix(optional: true)], flags: [keyLimit],
     details: """
       Scans the keys with the specified prefix, or the keys in the current directory. etcd does not report value
       sizes, so this command has to read every value.
       """,
     examples: ["put /app/port 8080", "bigkeys --limit 3"], effects: .readsKeys, output: .records
   ) { invocation in
-    let limit = Int(clamping: try invocation.count(listedKeys))
+    let limit = Int(clamping: try invocation.count(keyLimit))
     let range = KeyRange(prefix: invocation.prefix(at: 0))
     var pages = invocation.scan(range)
     var largest: [(size: Int, kv: KeyValue)] = []

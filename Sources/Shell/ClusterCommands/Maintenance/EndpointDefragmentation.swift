@@ -22,7 +22,7 @@ struct EndpointDefragmentation {
   }
 
   /// The cause to report after a timeout, which doesn't stop a member's defragmentation.
-  static func mayStillRun(at member: String) -> String {
+  static func timeoutCause(at member: String) -> String {
     "the defragmentation of \(member) may still be running, and etcd serves no keys until it has finished"
   }
 
@@ -60,10 +60,10 @@ struct EndpointDefragmentation {
       message(failed: failures.count), cause: problem?.cause, remedy: problem?.remedy, run: problem?.commands ?? [])
     let timedOut = failures.filter(\.error.isTimeoutAfterDelivery).map(\.endpoint).joined(separator: ", ")
     if timedOut.isEmpty { return error }
-    // Don't claim success even after a response, because etch's own server responds while it defragments.
+    // Report the result as unknown even after a response, because etch's own server responds while it defragments.
     let timeout =
       waitsAfterTimeout
-      ? "\(timedOut) responded again after the timeout, but the result is unknown" : Self.mayStillRun(at: timedOut)
+      ? "\(timedOut) responded again after the timeout, but the result is unknown" : Self.timeoutCause(at: timedOut)
     error.cause = [timeout, error.cause].compactMap(\.self).joined(separator: "; ")
     error.remedy = error.remedy ?? Self.remedyForTimeout
     return error

@@ -64,8 +64,8 @@ private struct SpaceFix {
     plan.steps = [PlanStep("compact the history up to revision \(repair.revision)")] + defragmentation.steps(cluster)
     if cluster.isRaised(.nospace) { plan.steps.append(Self.disarming) }
     if interruptsQuorum, cluster.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
-    plan.stoppedMembers = repair.defragmentation.members
-    plan.loss = undoWarning
+    plan.membersToStop = repair.defragmentation.members
+    plan.irreversibleEffect = undoWarning
     try await RollingOperation.run(plan, for: invocation, after: cluster) { [cluster] operation in
       try await reclaimSpace(repair, defragmentation, on: operation)
       operation.resumePoint = nil  // The rolling part is done, so a later error must not suggest resuming it.
@@ -96,8 +96,8 @@ private struct SpaceFix {
   private func finish(from before: Observation, on operation: RollingOperation) async throws {
     var after = await examiner.observe()
     after.contents = before.contents
-    let oldSize = sizeText(before.largestDatabase)
-    let newSize = sizeText(after.largestDatabase)
+    let oldSize = sizeText(before.largestDatabaseSize)
+    let newSize = sizeText(after.largestDatabaseSize)
     let sizeChange = "the database size was \(oldSize) and is now \(newSize)"
     if let fullest = after.fullest, let quotaUsage = fullest.quotaUsage, quotaUsage >= Limits.quotaCritical {
       let percent = Int64(figure: quotaUsage * 100)
@@ -120,7 +120,8 @@ private struct SpaceFix {
     invocation.report(
       diagnosis.text(withEndpoints: false, formatter: invocation.session.formatted),
       [
-        "needed": .flag(true), "size_before": .size(before.largestDatabase), "size": .size(after.largestDatabase),
+        "needed": .flag(true), "size_before": .size(before.largestDatabaseSize),
+        "size": .size(after.largestDatabaseSize),
         "verdict": .text(diagnosis.verdict.rawValue),
       ])
   }
@@ -221,5 +222,5 @@ extension Observation {
   /// The serving members. Partitioned and stalled members are excluded, because they were not defragmented.
   fileprivate var working: [Probe] { reached.filter { condition(of: $0) == .serving } }
   fileprivate var fullest: Probe? { working.max { ($0.quotaUsage ?? 0) < ($1.quotaUsage ?? 0) } }
-  fileprivate var largestDatabase: Int64 { working.compactMap(\.size).max() ?? 0 }
+  fileprivate var largestDatabaseSize: Int64 { working.compactMap(\.size).max() ?? 0 }
 }

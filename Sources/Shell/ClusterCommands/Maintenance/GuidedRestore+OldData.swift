@@ -10,7 +10,7 @@ extension GuidedRestore {
     try data.checkIsControllable(advice: \.restoreAdvice)
     try checkOwner()
     let restoredText = "\(restore.name) has already been restored from this snapshot"
-    if hasBeenUsed {
+    if hasWritesSinceRestore {
       throw data.refusal(
         "\(restoredText), and clients have written since",
         remedy: "to discard those writes on every member, ask for new steps",

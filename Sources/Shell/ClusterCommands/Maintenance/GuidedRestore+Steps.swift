@@ -9,8 +9,8 @@ extension GuidedRestore {
   /// - Parameter isRestored: false in a dry run, or if this member's old data has prevented its restore.
   func showProcedure(isRestored: Bool, hasAlarm: Bool) {
     if installation?.distribution != nil { return }  // A distribution such as k3s has its own procedure.
-    if hasBeenUsed {
-      // The usual steps would mislead: the cluster already has the restored ID, so their final check would always pass.
+    if hasWritesSinceRestore {
+      // Omit the usual steps, because their final check would always pass: the cluster already has the restored ID.
       return invocation.inform(
         """
         \(restore.name) has already been restored from this snapshot, and clients have written since. To finish that \
@@ -48,7 +48,7 @@ extension GuidedRestore {
   private var hasExplicitMemberList: Bool { members == nil }  // Specified with `--initial-cluster`.
   private var otherMembers: [InitialMember] { restore.initialMembers.filter { $0 != ownMember } }
   private var everyMachine: String { otherMembers.isEmpty ? restore.name : "every member's machine" }
-  private var startControlPlane: [SuggestedCommand] { installation?.startControlPlaneCommands ?? [] }
+  private var controlPlaneCommands: [SuggestedCommand] { installation?.startControlPlaneCommands ?? [] }
 
   private var dataNotes: [String] {
     var notes = (contents?.deletions ?? []).map { "note: \($0.namespaceText)" }
@@ -89,7 +89,7 @@ extension GuidedRestore {
     if let missingSettings { steps.append(missingSettings.step(on: restore.name)) }
     if !otherMembers.isEmpty { steps.append(ManualStep(text: "Copy \(restore.snapshot) to every member's machine.")) }
     var programs = hasKubernetesData ? "etcd, after stopping all Kubernetes API servers" : "etcd"
-    if !startControlPlane.isEmpty { programs = "the control plane" }
+    if !controlPlaneCommands.isEmpty { programs = "the control plane" }
     let others = hasExplicitMemberList ? " Stop all other old members too." : ""
     steps.append(
       ManualStep(
@@ -132,7 +132,7 @@ extension GuidedRestore {
   }
 
   private var finalSteps: [ManualStep] {
-    // Only members that were restored from this snapshot have its cluster ID, unless the user chose the token.
+    // Check the cluster ID, because only members restored from this snapshot have it, unless the user chose the token.
     let conditions = [
       "cluster(id)=\(memberText(clusterID))", "and", "cluster(revision)>\(revision - 1)", "and",
       "cluster(health)=healthy",
@@ -147,10 +147,10 @@ extension GuidedRestore {
       let line = invocation.etchAsRoot("\(invocation.session.connection.localArgument ?? "--local") \(check)")
       steps = [ManualStep(text: "On any member's machine, check the cluster.", commands: [line])]
     }
-    if !startControlPlane.isEmpty {
+    if !controlPlaneCommands.isEmpty {
       steps.append(
         ManualStep(
-          text: "On \(everyMachine), start the control plane if the check passed.", commands: startControlPlane))
+          text: "On \(everyMachine), start the control plane if the check passed.", commands: controlPlaneCommands))
     } else if hasKubernetesData {
       steps.append(ManualStep(text: "Start the API servers, and restart the controller managers and schedulers."))
     }

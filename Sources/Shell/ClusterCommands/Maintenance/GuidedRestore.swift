@@ -17,7 +17,7 @@ struct GuidedRestore {
   private(set) var members: RestoredMembers?
   /// This machine's etcd installation, if it is configured for the member being restored.
   private(set) var installation: Installation?
-  /// The directory to restore into.
+  /// The data in the directory to restore into.
   let data: MemberData
 
   /// - Parameters:
@@ -47,7 +47,7 @@ struct GuidedRestore {
     // only in printed steps, which pass it to every member, and never while replacing this member's data.
     let replacesData = invocation[RestoreFlags.movesOldData] && !invocation[RestoreFlags.dryRun]
     guard data.hasEverExisted, !replacesData else { return }
-    // Try one step less first. If this member was just restored with that bump, the others must use it too.
+    // If this member was just restored, `required` is one step above its bump. Try that bump first, to keep it.
     let required = requiredRevisionBump
     setRevisionBump(max(Self.kubernetesRevisionBump, required - Self.kubernetesRevisionBump), fingerprint)
     if !isAlreadyRestored { setRevisionBump(required, fingerprint) }
@@ -72,7 +72,7 @@ struct GuidedRestore {
 
   /// True if an identical restore was made before, and its cluster has accepted writes. Repeating the restore would
   /// create members with the same IDs but different data.
-  var hasBeenUsed: Bool {
+  var hasWritesSinceRestore: Bool {
     ([data, configuredData] + configuredData.oldCopies).contains { state(of: $0) == .changedSinceRestore }
   }
 
@@ -98,7 +98,7 @@ struct GuidedRestore {
   }
 
   /// Warns about omitted voters, a changed peer URL, and a revision bump that is too small.
-  func warn() throws(ShellError) {
+  func warnOfProblems() throws(ShellError) {
     let session = invocation.session
     if let distribution = installation?.distribution { invocation.inform("note: \(distribution.restoreAdvice)") }
     if let all = members?.allVoters {

@@ -16,7 +16,7 @@ extension Command {
   package static let hotKeys = Command(
     "hotkeys", group: .maintenance, summary: "Lists the keys that are written most often",
     parameters: [.prefix(optional: true)],
-    flags: [listedKeys, revisionCount, levels, order],
+    flags: [keyLimit, revisionCount, levels, order],
     details: """
       Scans the most recent revisions and counts how often each key changed. Only keys with the specified prefix, or
       in the current directory, are counted. Compacted revisions cannot be scanned. Reads are not counted, because
@@ -25,7 +25,7 @@ extension Command {
     examples: ["put /app/port 8080", "put /app/port 8081", "hotkeys", "hotkeys --depth 1 --sort size"],
     effects: .readsKeys, output: .records
   ) { invocation in
-    let limit = Int(clamping: try invocation.count(listedKeys))
+    let limit = Int(clamping: try invocation.count(keyLimit))
     let revisionCount = try invocation.count(revisionCount)
     let history = try await RecentChanges.read(
       revisionCount, upTo: invocation.viewpoint.revision, from: invocation.etcd)
@@ -71,15 +71,15 @@ struct RecentChanges {
     // Reads at least two revisions. A compaction at the last revision would otherwise leave nothing to replay.
     var history = RecentChanges(first: max(firstWriteRevision, last - max(2, revisionCount) + 1), last: last)
     // If the start has been compacted, retry from the oldest remaining revision.
-    while history.first <= history.last, let oldest = try await history.replay(from: etcd) {
-      history.first = oldest
-      if oldest >= history.last { break }
+    while history.first <= history.last, let compactedRevision = try await history.countChanges(from: etcd) {
+      history.first = compactedRevision
+      if compactedRevision >= history.last { break }
     }
     return history
   }
 
   /// Counts the changes from `first` to `last`. If `first` was compacted, returns the oldest remaining revision.
-  private mutating func replay(from etcd: any Etcd) async throws -> Int64? {
+  private mutating func countChanges(from etcd: any Etcd) async throws -> Int64? {
     let end = try await Replay(range: .all, etcd: etcd, known: last, last: last).run(from: first) { entry in
       let key = Array(entry.kv.key)
       changes[key, default: (0, 0)].count += 1

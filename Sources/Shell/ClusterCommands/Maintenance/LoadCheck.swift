@@ -19,7 +19,7 @@ struct LoadCheck: Sendable {
       [self] etcd, _ async throws(EtcdError) in
       _ = try await etcd.put(
         .with {
-          $0.key = prefix + key()
+          $0.key = prefix + randomKey()
           $0.value = value
         })
     }
@@ -27,7 +27,7 @@ struct LoadCheck: Sendable {
   }
 
   /// A random number, followed by zeros.
-  private func key() -> Data {
+  private func randomKey() -> Data {
     var key = Data(count: keySize)
     withUnsafeBytes(of: UInt64.random(in: .min ... .max)) { key.replaceSubrange(0..<8, with: $0) }
     return key

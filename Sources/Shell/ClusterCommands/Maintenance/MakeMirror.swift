@@ -38,8 +38,8 @@ extension Command {
         "cannot write to the destination", endingWith: "writing to the destination again"))
     var failure: (any Error)?
     do {
-      try await noteIfSourceIsBehind(options.startRevision, invocation)
-      try await invocation.untilInterrupted { try await follow(mirror, invocation) }
+      try await informIfSourceIsBehind(options.startRevision, invocation)
+      try await invocation.untilInterrupted { try await runAndMonitor(mirror, invocation) }
     } catch {
       failure = error
     }
@@ -79,7 +79,7 @@ private func openDestination(at endpoints: [String], _ invocation: Invocation) a
 }
 
 /// Tells the user if `--rev` is ahead of the source, which suggests that the source was wiped or restored.
-private func noteIfSourceIsBehind(_ start: Int64, _ invocation: Invocation) async throws {
+private func informIfSourceIsBehind(_ start: Int64, _ invocation: Invocation) async throws {
   guard start > 1, let revision = try? await invocation.etcd.currentRevision(), revision + 1 < start else { return }
   try invocation.session.notePossibleMistake(
     Warning(
@@ -88,7 +88,7 @@ private func noteIfSourceIsBehind(_ start: Int64, _ invocation: Invocation) asyn
 }
 
 /// Runs the mirror, checks that the destination has not been wiped or restored, and prints its progress.
-private func follow(_ mirror: Mirror, _ invocation: Invocation) async throws {
+private func runAndMonitor(_ mirror: Mirror, _ invocation: Invocation) async throws {
   try await withThrowingTaskGroup(of: Void.self) { group in
     group.addTask { try await mirror.run() }
     group.addTask {

@@ -27,7 +27,7 @@ extension Invocation {
   }
 
   /// Prints a note if a distribution such as k3s manages the members. Call this before changing the membership.
-  func noteIfDistributionManagesMembers() {
+  func informIfDistributionManagesMembers() {
     guard let distribution = session.connection.localConfiguration?.installation?.distribution else { return }
     inform("note: \(distribution.membersAdvice)")
   }

@@ -18,7 +18,7 @@ struct MemberData {
   static let flagName = "move-old-data"
   /// The kubelet looks at its manifests every 20 seconds, and then gives a pod 30 seconds to exit.
   private static let podExitTime = Duration.seconds(60)
-  /// How long to wait for any other member to exit. This is long enough for a member in a crash loop.
+  /// How long to wait for an exit if no pod is being stopped. This is long enough for a member in a crash loop.
   private static let exitTime = Duration.seconds(5)
 
   let path: String
@@ -48,7 +48,7 @@ struct MemberData {
   }
 
   /// Whether `directory` is the parent of `path`. Users often type /var/lib/etcd for Debian's /var/lib/etcd/default.
-  func isInside(_ directory: String) -> Bool {
+  func isDirectChild(of directory: String) -> Bool {
     PosixDisk.folder(of: PosixDisk.withoutLinks(path)) == PosixDisk.withoutLinks(directory)
   }
 

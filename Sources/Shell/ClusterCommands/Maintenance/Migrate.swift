@@ -27,7 +27,7 @@ extension Command {
     do {
       let backend = try await OfflineBackend(directory: options.directory, until: invocation.lockDeadline)
       let migration = StorageMigration(meta: try backend.meta())
-      let meta = try migration.meta(of: options.target, isForced: invocation[isForced])
+      let meta = try migration.migratedMeta(to: options.target, isForced: invocation[isForced])
       if let meta { _ = try await invocation.accountingForSignals { try backend.rewrite(newMeta: meta) } }
       invocation.report(["folder": .text(options.directory), "version": .text(typed), "changed": .flag(meta != nil)]) {}
       invocation.console.writeErrorLine(
@@ -71,7 +71,7 @@ private struct StorageMigration {
   let meta: [String: [UInt8]]
 
   /// The contents of the `meta` bucket after a migration to `target`, or nil if the data already has that version.
-  func meta(of target: MinorVersion, isForced: Bool) throws(ShellError) -> [String: [UInt8]]? {
+  func migratedMeta(to target: MinorVersion, isForced: Bool) throws(ShellError) -> [String: [UInt8]]? {
     if try currentVersion() == target { return nil }
     guard target <= Self.newest || isForced else {
       throw ShellError(

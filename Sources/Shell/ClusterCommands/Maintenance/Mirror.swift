@@ -74,7 +74,7 @@ final class Mirror: Sendable {
     if isResuming { progress.withLock { $0.resumeRevision = start } }
     try await checkDestination()
     var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] steps, revision in
-      // A put always makes a new revision, but a deletion may find nothing to delete.
+      // Subtract 1 only after a put, which always creates a revision. A deletion may find nothing to delete.
       let hasPut = steps.contains { step in step.changes.contains { $0.new != nil } }
       progress.withLock { progress in
         progress.revisionBeforeWrite = min(progress.revisionBeforeWrite, hasPut ? revision - 1 : revision)
@@ -188,7 +188,7 @@ final class Mirror: Sendable {
     return rest
   }
 
-  /// Retries `call` while the cluster is unavailable. Fails at once unless `hasAnswered`, as the address may be wrong.
+  /// Retries `call` while the cluster is unavailable. Fails at once if it never answered, as its address may be wrong.
   private func retrying<Value>(
     hasAnswered: Bool, reportingTo outage: Outage, _ call: () async throws -> Value
   ) async throws -> Value {

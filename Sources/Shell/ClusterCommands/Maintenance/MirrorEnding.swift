@@ -24,7 +24,7 @@ struct MirrorEnding {
     let destinationError = (failure as? Mirror.DestinationError).map { explained(atDestination: $0.reason) }
     guard let advice else { return destinationError ?? failure }
     var error = destinationError ?? ShellError(any: failure)
-    // The source's remedies, such as a later revision, don't help a mirror that cannot resume.
+    // Drop the source's remedy, such as using a later revision, because it doesn't help a mirror that cannot resume.
     let isFromSource = failure is EtcdError
     if isFromSource, mirror.resumeRevision == nil { error.remedy = nil }
     error.remedy = [error.remedy, advice.text].compactMap(\.self).joined(separator: "; ")

@@ -5,7 +5,7 @@ import ShellLanguage
 
 /// The members of a restored cluster, derived from the snapshot and this machine's etcd configuration.
 struct RestoredMembers {
-  private static let listMembers = "list the new cluster's members with `--initial-cluster NAME=PEER-URL,…`"
+  private static let listRemedy = "list the new cluster's members with `--initial-cluster NAME=PEER-URL,…`"
 
   private(set) var voters: [InitialMember] = []
   /// The learners and unstarted members, which the new cluster doesn't have.
@@ -25,7 +25,7 @@ struct RestoredMembers {
     // An unnamed member has normally never started, and is omitted. But if the list is outdated, or the user is
     // restoring an unnamed member, a missing name proves nothing, so all voters are included.
     hasAssumedNames = !unnamed.isEmpty && (list.isOutdated || unnamed.contains { $0.name == restore.name })
-    // With a current list, only the restore of an unnamed member includes the unnamed voters.
+    // With a current list, the restore of a named member would omit the unnamed voters, so the results would differ.
     areSameEverywhere = list.isOutdated || !hasAssumedNames
     let included = candidates.filter { hasAssumedNames || !$0.member.name.isEmpty }
     voters = Self.initialMembers(included)
@@ -63,12 +63,12 @@ struct RestoredMembers {
   private func check(for restore: SnapshotRestore, isLearner: Bool) throws(ShellError) {
     let names = voters.map(\.name)
     let urls = voters.flatMap(\.peerURLs)
-    if voters.isEmpty { throw ShellError("\(restore.snapshot) lists no voting members", remedy: Self.listMembers) }
+    if voters.isEmpty { throw ShellError("\(restore.snapshot) lists no voting members", remedy: Self.listRemedy) }
     guard Set(names).count == names.count, Set(urls).count == urls.count else {
       throw ShellError(
         "cannot use the member list in \(restore.snapshot)",
         cause: "some members have the same name or peer URL: \(voters.map(\.text).joined(separator: ", "))",
-        remedy: Self.listMembers)
+        remedy: Self.listRemedy)
     }
     if names.contains(restore.name) { return }
     var cause = isLearner ? "this member is a learner, so add it again after the restore" : nil

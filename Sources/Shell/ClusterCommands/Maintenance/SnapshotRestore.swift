@@ -89,15 +89,15 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
   let file = SnapshotFile(path: restoration.snapshot)
   do {
     try file.check(skippingHash: invocation[RestoreFlags.skipsHash])
-    try noteNewerWAL(than: restoration.snapshot, in: invocation.session)
+    try warnOfNewerWAL(than: restoration.snapshot, in: invocation.session)
     var guide: GuidedRestore?
     if options.isGuided {
       guide = try GuidedRestore(completing: restoration, on: installation, for: invocation)
     }
     if let guide { restoration = guide.restore }
     if let warning = warningAboutDefaults(in: restoration, invocation) { try invocation.warn(warning) }
-    try guide?.warn()
-    // An unreadable alarm must not prevent the restore.
+    try guide?.warnOfProblems()
+    // Ignore errors, because an unreadable alarm must not prevent the restore.
     let alarms = (try? file.alarms()) ?? []
     for warning in warnings(about: alarms) { try invocation.warn(warning) }
     try await guide?.warnOfRunningMembers()
@@ -116,7 +116,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     } catch {
       // If old data is in the way, print the steps that move it aside. They support neither --wal-dir nor
       // distributions such as k3s.
-      guard let guide, data.hasEverExisted || guide.configuredData.isInside(data.path),
+      guard let guide, data.hasEverExisted || guide.configuredData.isDirectChild(of: data.path),
         guide.installation?.distribution == nil, !invocation.isGiven(RestoreFlags.walDirectory)
       else { throw error }
       var refusal = ShellError(any: error)
@@ -129,14 +129,14 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     }
     guide?.showProcedure(isRestored: true, hasAlarm: !alarms.isEmpty)
   } catch let error as DiskError {
-    // etcdctl exits with status 1 here, unlike for other file errors.
+    // Convert to a general error, because etcdctl exits with status 1 here, unlike for other file errors.
     throw ShellError(error.description, remedy: error.remedy)
   } catch let error as EtcdError {
     throw ShellError(error)
   }
 }
 
-private func noteNewerWAL(than file: String, in session: Session) throws(ShellError) {
+private func warnOfNewerWAL(than file: String, in session: Session) throws(ShellError) {
   guard let directory = session.localNodes.directoryWithNewerWAL(file) else { return }
   try session.notePossibleMistake(
     Warning(
@@ -208,7 +208,7 @@ private struct RestoreOptions: CommandOptions {
     isGuided = arguments.restoredMember != nil
     movesOldData = arguments[RestoreFlags.movesOldData]
     if arguments.conventions.needsDataDirectory { try arguments.require(RestoreFlags.dataDirectory) }
-    // Without --member, an empty value selects the default, as in etcdutl.
+    // Refuse an empty --data-dir only with --member. Without it, an empty value selects the default, as in etcdutl.
     if isGuided, arguments.given(RestoreFlags.dataDirectory) == "" {
       throw ShellError.badArguments(
         "--data-dir requires a path, but its value is empty", remedy: "specify the data directory to create",

@@ -25,7 +25,7 @@ extension Command {
     wordsMessage: "snapshot save expects one argument"
   ) { invocation in
     let path = invocation.words[0].text
-    // Other processes may write to the same standard output, so it must not be replaced by a new file.
+    // Treat /dev/stdout like `-` instead of replacing it with a new file, because other processes may write to it too.
     let isStandardOutput = path == "-" || path == "/dev/stdout"
     if isStandardOutput, invocation.console.isTerminal {
       throw ShellError.badArguments(
@@ -46,7 +46,7 @@ extension Command {
         run: isInMemory ? ["at now", "revert --prefix '' --rev \(revision)"] : [], status: ExitStatus.unsupported)
     }
     var endpoints = invocation.etcd.endpoints
-    // An embedded cluster has one set of data, so any node will do.
+    // In an embedded cluster, use the leader, or else the first node.
     if let lab = invocation.session.node.lab { endpoints = [lab.quorum.leader ?? endpoints[0]] }
     if endpoints.count > 1, invocation.session.conventions.choosesEndpoint {
       endpoints = [await invocation.etcd.mostRecentEndpoint() ?? endpoints[0]]
@@ -112,7 +112,7 @@ extension Invocation {
     }
     // Skip the checks for kine (etcd's API on SQL), which has no cluster ID or leader and refuses the download.
     if status.header.clusterID == 0 { return }
-    // A cluster's only member has all writes, even if it is not the leader.
+    // Warn about a missing leader, unless this is the cluster's only member, which has all writes anyway.
     if status.leader == 0, (try? await etcd.memberList(MemberListRequest()))?.members.count != 1 {
       try session.warn(
         Warning(
@@ -144,7 +144,7 @@ extension Etcd {
     let nodes = zip(endpoints, answers).compactMap { endpoint, status in
       status.map { (endpoint: endpoint, status: $0) }
     }
-    // A leader that was cut off may still consider itself the leader, but in an older term.
+    // Choose the highest term, because a leader that was cut off may still claim to lead in an older one.
     let leaders = nodes.filter { $0.status.leader == $0.status.header.memberID }
     if let leader = leaders.max(by: { $0.status.raftTerm < $1.status.raftTerm }) { return leader.endpoint }
     return nodes.max { $0.status.raftAppliedIndex < $1.status.raftAppliedIndex }?.endpoint

@@ -22,7 +22,7 @@ extension Command {
     do {
       try await invocation.show(.snapshotStatus(try SnapshotFile(path: path).status()))
     } catch let error as DiskError {
-      // etcdctl exits with status 1 here, unlike for other file errors.
+      // Convert to a general error, because etcdctl exits with status 1 here, unlike for other file errors.
       throw ShellError(error.description, remedy: error.remedy)
     } catch let error as BoltError {
       if case .notBackendFile = error {
@@ -37,7 +37,7 @@ extension Command {
 }
 
 private func showMembers(in path: String, _ invocation: Invocation) throws {
-  // A snapshot can be restored even if its member list is unreadable.
+  // Ignore an unreadable member list, because the snapshot can still be restored.
   guard let (members, isOutdated) = try? invocation.session.localNodes.members(path), !members.isEmpty else { return }
   let missingName = isOutdated ? "(name not recorded)" : "(unstarted)"
   let rows = members.map { member -> [Records.Field] in

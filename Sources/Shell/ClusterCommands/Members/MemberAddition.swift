@@ -14,7 +14,7 @@ struct MemberAddition {
   func run(_ options: MemberAddOptions) async throws {
     let urls = options.peerURLs
     let name = invocation.words[0].text
-    invocation.noteIfDistributionManagesMembers()
+    invocation.informIfDistributionManagesMembers()
     let members = try await currentMembers()
     // Check the peer URLs first. If the addition loses quorum, a wrong URL can no longer be corrected.
     let urlWarnings = session.node.isEmbedded ? [] : PeerURLWarning.all(forAdding: urls, to: members)
@@ -54,7 +54,7 @@ struct MemberAddition {
     do {
       return try await invocation.etcd.memberList(MemberListRequest()).members
     } catch {
-      // Trying to connect a second time would only double the wait for the same error.
+      // Fail now on a connection error, because trying again would only double the wait for the same error.
       if error.connectionProblem != nil { throw error }
       return []
     }
@@ -79,7 +79,7 @@ struct MemberAddition {
     console.writeLine("")
     let settings = StartSettings(name: name, peerURLs: isV2Style ? nil : urls, cluster: cluster)
     settings.lines(for: invocation.audience).forEach(console.writeLine)
-    // In one-shot mode, the embedded cluster stops after this command, so the hint would be useless.
+    // Omit the hint in one-shot mode, where the embedded cluster stops after this command.
     if session.node.lab != nil, session.mode != .oneShot {
       console.writeErrorLine("to start the new member in the embedded cluster:")
       console.writeErrorLine("  " + session.formatted("lab start \(operands: [name.utf8])"))

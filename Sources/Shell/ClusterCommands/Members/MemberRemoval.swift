@@ -20,14 +20,14 @@ struct MemberRemoval {
     guard invocation.session.conventions.helpsWithMembers else {
       return try await invocation.etcd.memberRemove(request)
     }
-    invocation.noteIfDistributionManagesMembers()
+    invocation.informIfDistributionManagesMembers()
     let cluster = await invocation.examiner(through: invocation.etcd).examine()
     if let member = cluster.members.first(where: { $0.id == id }),
       let hazard = Diagnosis(cluster).hazard(before: .remove(member))
     {
       try invocation.warn(hazard.finding.text)
     }
-    try invocation.noteUnverifiedQuorum(without: cluster.members.filter { $0.id == id }, in: cluster)
+    try invocation.informOfUnverifiedQuorum(without: cluster.members.filter { $0.id == id }, in: cluster)
     if let impact = cluster.removalImpact(ofMember: id) {
       try await invocation.confirm("\(impact). Remove the member?")
     }

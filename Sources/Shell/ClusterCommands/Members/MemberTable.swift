@@ -20,7 +20,7 @@ extension Observation {
 
   private func status(of member: Member) -> Records.Field {
     var condition = condition(of: member)
-    // `member list` probes too briefly to distinguish `unknown` from `unreachable`.
+    // Show `unknown` as `unreachable`, because `member list` probes too briefly to distinguish them.
     if condition == .unknown { condition = .unreachable }
     if member.name.isEmpty, !condition.isResponding {
       return .problem(member.isLearner ? "unstarted learner" : "unstarted")

@@ -30,7 +30,7 @@ extension Command {
     let isSerializable = invocation[Consistency.flag] == .serializable
     var response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
     // A person sees the URLs at which an embedded node really listens. Scripts get the recorded URLs, as from etcd.
-    if invocation.personReadsResults { response.members = invocation.withTrueAddresses(response.members) }
+    if invocation.personReadsResults { response.members = invocation.withActualAddresses(response.members) }
     if invocation.personReadsResults, invocation.format == .simple, !invocation.isHex {
       let session = invocation.session
       // An endpoint that no member advertises may be a forwarded port, unless etch connects from a member's machine.
@@ -106,7 +106,7 @@ extension Command {
     {
       try invocation.warn(of: PeerURLWarning.clientURLWarnings(options.peerURLs, members))
     }
-    invocation.noteIfDistributionManagesMembers()
+    invocation.informIfDistributionManagesMembers()
     let response = try await invocation.etcd.memberUpdate(
       .with {
         $0.id = id
@@ -125,7 +125,7 @@ extension Command {
     wordsMessage: "member ID is not provided"
   ) { invocation in
     let id = try await invocation.member(at: 0)
-    invocation.noteIfDistributionManagesMembers()
+    invocation.informIfDistributionManagesMembers()
     try await invocation.show(.memberPromote(id: id, try await invocation.etcd.memberPromote(.with { $0.id = id })))
   }
 
@@ -142,7 +142,7 @@ extension Command {
     if invocation.session.conventions.helpsWithMembers {
       try await invocation.checkCanLead(target)
     } else {
-      try await invocation.etcd.checkLeaderIsGiven()
+      try await invocation.etcd.checkEndpointsIncludeLeader()
     }
     let from = await invocation.etcd.leader() ?? 0
     let response = try await invocation.etcd.transferLeadership(to: target)
@@ -187,7 +187,7 @@ extension Etcd {
   }
 
   /// Throws unless one of the endpoints is the leader, as etcdctl's `move-leader` does. Scripts depend on that.
-  fileprivate func checkLeaderIsGiven() async throws {
+  fileprivate func checkEndpointsIncludeLeader() async throws {
     for endpoint in endpoints {
       let status = try? await status(StatusRequest(), at: endpoint)
       if let status, status.leader == status.header.memberID { return }
@@ -208,7 +208,7 @@ extension Etcd {
 
 extension Invocation {
   /// Corrects the URLs of a single embedded node, which records etcd's defaults but listens only at `--listen`.
-  func withTrueAddresses(_ members: [Member]) -> [Member] {
+  func withActualAddresses(_ members: [Member]) -> [Member] {
     let node = session.node
     guard node.isEmbedded, node.lab == nil, members.count == 1 else { return members }
     var member = members[0]
@@ -231,7 +231,7 @@ extension Invocation {
   /// Finds the member that the word at `index` names, by ID or by name.
   package func member(at index: Int) async throws -> UInt64 {
     let word = words[index]
-    // Without quorum the list may be unavailable; an ID works without it.
+    // Defer an error from the member list, which may be unavailable without quorum, because an ID needs no lookup.
     let list = await outcome { () async throws(EtcdError) in try await etcd.memberList(MemberListRequest()).members }
     let members = try? list.get()
     let id = UInt64(word.text, radix: 16)

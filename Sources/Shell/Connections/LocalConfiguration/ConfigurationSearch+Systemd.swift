@@ -20,7 +20,7 @@ extension ConfigurationSearch {
       return (location, file)
     }
     var chosen = unit(named: ConfigurationLocation.etcdUnit)
-    if let etch = unit(named: ConfigurationLocation.etchUnit), try await isEtchInUse(besideEtcd: chosen != nil) {
+    if let etch = unit(named: ConfigurationLocation.etchUnit), try await isEtchInUse(hasEtcdUnit: chosen != nil) {
       chosen = etch
     }
     guard let (location, file) = chosen else { return nil }
@@ -29,12 +29,12 @@ extension ConfigurationSearch {
 
   /// Whether the machine runs etch.service. The package always installs that unit, so it must also be enabled or have
   /// a data directory. If etcd.service exists too, etch.service must be the only enabled one.
-  private func isEtchInUse(besideEtcd: Bool) async throws -> Bool {
-    let evidence = try await reader.paths(matching: [
+  private func isEtchInUse(hasEtcdUnit: Bool) async throws -> Bool {
+    let existingPaths = try await reader.paths(matching: [
       "\(root)/etc/systemd/system/*.wants/etc[dh].service", "\(root)/var/lib/etch",
     ])
-    let names = evidence.map(Self.fileName)
-    guard besideEtcd else { return names.contains { $0 != ConfigurationLocation.etcdUnit } }
+    let names = existingPaths.map(Self.fileName)
+    guard hasEtcdUnit else { return names.contains { $0 != ConfigurationLocation.etcdUnit } }
     return names.contains(ConfigurationLocation.etchUnit) && !names.contains(ConfigurationLocation.etcdUnit)
   }
 

@@ -16,10 +16,10 @@ struct ConfigurationSearch {
     guard case .file(let path) = source else { return try await onlyCluster(among: locations) }
     let location = locations.first { $0.path == path } ?? ConfigurationLocation(path: path)
     let file = try await reader.read([path])[0]
-    // The file is sufficient if it shows what runs etcd, as a pod manifest or a unit does.
+    // Use the file alone if it shows what starts etcd, as a pod manifest or a unit does. `.plain` means it doesn't.
     let fromFile = try? await cluster(at: location, in: file)
     if let fromFile, let manager = fromFile.installation?.manager, manager != .plain { return fromFile }
-    // If the service reads this file, the unit has the rest of the settings, and systemd's syntax applies.
+    // Prefer a systemd service that reads this file, because its unit has the rest of the settings.
     if let service = try? await service(in: reader.read(unitLocations.map(\.path))), service.files.contains(path) {
       return service
     }
@@ -43,7 +43,7 @@ struct ConfigurationSearch {
     }
     // An unreadable unit is an error only if no other file describes a cluster.
     if let unitFailure, clusters.allSatisfy(\.isFallback) { throw unitFailure }
-    service?.add(to: &clusters)
+    service?.addAsService(to: &clusters)
     if clusters.contains(where: { !$0.isFallback }) { clusters.removeAll(where: \.isFallback) }
     clusters = ConfiguredCluster.merging(clusters)
     if clusters.isEmpty {

@@ -56,7 +56,7 @@ struct ConfiguredCluster {
     let trustedCA = file[etcdFlag: "trusted-ca-file"]
     serverCertificateFile = try values.hostPath(file[etcdFlag: "cert-file"])
     caFile = try values.hostPath(file[etcdctl: "CACERT", "CA_FILE"] ?? file.flags["etcd-cafile"] ?? trustedCA)
-    // A server that doesn't verify its clients names no CA, but its own certificate identifies it just as well.
+    // A server that doesn't verify its clients names no CA, so trust the server's own certificate instead.
     if caFile == nil { caFile = serverCertificateFile }
     clientKeyPairs = try values.keyPairs(file[etcdctl: "CERT", "CERT_FILE"], file[etcdctl: "KEY", "KEY_FILE"])
     clientKeyPairs += try values.keyPairs(file.flags["etcd-certfile"], file.flags["etcd-keyfile"])
@@ -71,10 +71,11 @@ struct ConfiguredCluster {
   var urls: [String] { clientEndpoints + memberURLs }
 
   /// Adds this systemd service's configuration to `clusters`, and removes the environment files that it supersedes.
-  func add(to clusters: inout [Self]) {
+  func addAsService(to clusters: inout [Self]) {
     func isSuperseded(_ other: Self) -> Bool {
-      let isUnused = other.isFallback || (other.installation != nil && !memberURLs.isEmpty)
-      return other.location.isEnvironmentFile && (files.contains(other.location.path) || isUnused)
+      guard other.location.isEnvironmentFile else { return false }
+      let bothConfigureMember = other.installation != nil && !memberURLs.isEmpty
+      return files.contains(other.location.path) || other.isFallback || bothConfigureMember
     }
     let inUse = clusters.filter { !$0.isFallback }
     clusters.removeAll(where: isSuperseded)

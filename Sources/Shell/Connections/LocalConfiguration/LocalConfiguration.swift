@@ -87,21 +87,21 @@ package struct LocalConfiguration: Sendable, Equatable {
     let keyPairs = hasOwnKeyPair ? [] : cluster.clientKeyPairs + cluster.memberKeyPairs
     let choosesURL = connection.endpoints.isEmpty && cluster.clientEndpoints.isEmpty
     let serverFile = choosesURL ? cluster.serverCertificateFile : nil
-    // The first key pair is nearly always the right one, so one request usually reads everything.
+    // Prefetch the files in one request. Include only the first key pair, which is nearly always the right one.
     var files = CertificateFiles(reader: reader)
     try await files.load(
       [caFile, serverFile, keyPairs.first?.certificateFile, keyPairs.first?.keyFile].compactMap(\.self))
     usesSudo = files.reader.usesSudo
 
-    if let caFile { ca = try await files.file(at: caFile, replacedBy: "--cacert") }
-    if let serverFile, let server = try? await files.file(at: serverFile, replacedBy: "--endpoints").certificate {
+    if let caFile { ca = try await files.file(at: caFile, overridingFlags: "--cacert") }
+    if let serverFile, let server = try? await files.file(at: serverFile, overridingFlags: "--endpoints").certificate {
       // Prefer the first URL for which the server's certificate is valid or not needed.
       let url = cluster.memberURLs.first { Self.isPlaintext($0) || server.names((try? EtcdURL($0).host) ?? "") }
       if let url { endpoints = [url] }
     }
     // Select the first key pair that allows client authentication. If it has expired, look for a valid replacement.
     for pair in keyPairs {
-      if let expired = certificate {
+      if let expired = certificate {  // An earlier iteration selected a pair that has expired.
         // Keep the expired pair unless this one is usable. The connection's error then explains the expiry.
         guard let replacement = try? await files.keyPair(pair), replacement.certificate.isValidForClient else {
           continue
@@ -110,7 +110,7 @@ package struct LocalConfiguration: Sendable, Equatable {
         (certificate, key) = replacement
         return
       }
-      let candidate = try await files.file(at: pair.certificateFile, replacedBy: "--cert and --key")
+      let candidate = try await files.file(at: pair.certificateFile, overridingFlags: "--cert and --key")
       if candidate.certificate?.allows(.clientAuth) == false { continue }
       (certificate, key) = try await files.keyPair(pair)
       if !candidate.hasExpired { return }
@@ -142,10 +142,12 @@ private struct CertificateFiles {
     -> (certificate: LocalConfiguration.File, key: LocalConfiguration.File)
   {
     let flags = "--cert and --key"
-    return try await (file(at: pair.certificateFile, replacedBy: flags), file(at: pair.keyFile, replacedBy: flags))
+    return try await (
+      file(at: pair.certificateFile, overridingFlags: flags), file(at: pair.keyFile, overridingFlags: flags)
+    )
   }
 
-  mutating func file(at path: String, replacedBy flags: String) async throws -> LocalConfiguration.File {
+  mutating func file(at path: String, overridingFlags flags: String) async throws -> LocalConfiguration.File {
     try await load([path])
     let contents = try reader.trustedContents(
       of: loaded[path] ?? .missing, at: path, remedy: "correct the path in the configuration, or add \(flags)")

@@ -16,8 +16,8 @@ final class CallRecorder: Etcd {
       let fields = MessageReader(schema: .etcd).text(of: wire, as: method.request)
       let lines = fields.split(separator: "\n").map { "\n  \($0)" }.joined()
       let leaseText = "(the one just granted)"
-      let decimalID = String(CallRecorder.lease)
-      let hexID = String(CallRecorder.lease, radix: 16)
+      let decimalID = String(CallRecorder.placeholderLeaseID)
+      let hexID = String(CallRecorder.placeholderLeaseID, radix: 16)
       return method.path.dropFirst() + lines.replacing(decimalID, with: leaseText).replacing(hexID, with: leaseText)
     }
   }
@@ -29,7 +29,7 @@ final class CallRecorder: Etcd {
   }
 
   /// The ID of every granted lease. It is unlikely to occur by chance, so the output can replace it with a description.
-  private static let lease: Int64 = 0x7e7c_6c65_6173_6521
+  private static let placeholderLeaseID: Int64 = 0x7e7c_6c65_6173_6521
 
   private let imitated: (any Etcd)?
   private let limit: Int
@@ -46,7 +46,7 @@ final class CallRecorder: Etcd {
   var all: [Call] { state.withLock { $0.calls } }
 
   var endpoints: [String] {
-    if imitated == nil { _ = end() }
+    if imitated == nil { _ = cancelCommand() }
     return imitated?.endpoints ?? []
   }
 
@@ -65,7 +65,7 @@ final class CallRecorder: Etcd {
   }
 
   /// Cancels the command, and returns the error to throw. Call this when it needs something that can't be simulated.
-  func end() -> EtcdError {
+  func cancelCommand() -> EtcdError {
     let onEnd = state.withLock { $0.onEnd }
     onEnd?()
     return .unanswered
@@ -91,7 +91,7 @@ final class CallRecorder: Etcd {
     case let request as TxnRequest: return Self.success(of: request) as! Response
     case let request as LeaseGrantRequest:
       return LeaseGrantResponse.with {
-        $0.id = Self.lease
+        $0.id = Self.placeholderLeaseID
         $0.ttl = request.ttl
       } as! Response
     default: return Response()

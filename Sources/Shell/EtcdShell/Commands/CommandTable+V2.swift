@@ -13,13 +13,13 @@ import ShellOutput
 extension CommandTable {
   static let etcdctlV2 = CommandTable(
     [
-      .set, .mk, .update, .rm, .ls, .mkdir, .rmdir, .getValue, .clusterHealth, .memberLines, .memberAdd,
-      .memberRemovedLine, .memberUpdatedLine, .version2, .help,
+      .set, .mk, .update, .rm, .ls, .mkdir, .rmdir, .getV2, .clusterHealth, .memberListV2, .memberAdd,
+      .memberRemoveV2, .memberUpdateV2, .versionV2, .help,
     ] + Command.unsupported, for: .etcdctl)
 }
 
 extension Command {
-  fileprivate static let getValue = Command(
+  fileprivate static let getV2 = Command(
     "get", group: .keys, summary: "Prints the value of a key", parameters: [Parameter("key", .key)],
     flags: [
       Flag.bool("sort", "ignored, because only one key is read"),
@@ -35,7 +35,7 @@ extension Command {
     try await invocation.show(.range(.with { $0.kvs = [found] }, valueOnly: true))
   }
 
-  fileprivate static let memberLines = Command(
+  fileprivate static let memberListV2 = Command(
     "member list", group: .members, summary: "Lists the members with their addresses", examples: ["member list"]
   ) { invocation in
     let etcd = invocation.etcd
@@ -51,7 +51,7 @@ extension Command {
     }
   }
 
-  fileprivate static let memberRemovedLine = Command(
+  fileprivate static let memberRemoveV2 = Command(
     "member remove", group: .members, summary: "Permanently removes a member from the cluster",
     parameters: [Parameter("member", .member)], examples: ["member remove 8211f1d0f64f3269"], effects: .administers
   ) { invocation in
@@ -60,7 +60,7 @@ extension Command {
     invocation.report("Removed member \(memberText(id)) from cluster")
   }
 
-  fileprivate static let memberUpdatedLine = Command(
+  fileprivate static let memberUpdateV2 = Command(
     "member update", group: .members, summary: "Changes the peer URLs of a member",
     parameters: [Parameter("member", .member), Parameter("peer_url", .url)],
     examples: ["member update 8211f1d0f64f3269 http://10.0.0.3:2380"], effects: .administers
@@ -76,7 +76,7 @@ extension Command {
     invocation.report("Updated member with ID \(memberText(id)) in cluster")
   }
 
-  fileprivate static let version2 = Command(
+  fileprivate static let versionV2 = Command(
     "version", group: .session, summary: "Prints the version of etcdctl", examples: ["version"]
   ) { invocation in
     invocation.report("etcdctl version: \(EtcdRelease.version)\nAPI version: 2")

@@ -36,7 +36,7 @@ extension Command {
       throw ShellError.badArguments("\"\(word.shown)\" does not contain an endpoint", at: word)
     }
     // Only the prompt can select an embedded node by name. In a script, the name is treated as a host name.
-    if let lab = invocation.session.node.lab, invocation.isTypedAtPrompt, !options.namesHost,
+    if let lab = invocation.session.node.lab, invocation.isTypedAtPrompt, !options.hasHostFlag,
       Set(endpoints).isSubset(of: lab.members.map(\.name) + ["all", "leader"])
     {
       return try invocation.connect(toNodes: endpoints, of: lab)
@@ -51,9 +51,9 @@ extension Command {
     let changesHost = connection.sshHost != invocation.session.connection.sshHost
     if changesHost, !endpoints.isEmpty, !invocation.isGiven(GlobalFlags.local) { connection.localSource = nil }
     connection.retarget(to: endpoints)
-    try await invocation.keepCredentialsWithTheirCluster(&connection)
+    try await invocation.protectCredentialsFromOtherCluster(&connection)
     connection = try await connection.withHostAccess(reportingTo: invocation.session.console)
-    if !invocation.isGiven(GlobalFlags.local) { try invocation.protectInheritedCredentials(of: &connection) }
+    if !invocation.isGiven(GlobalFlags.local) { try invocation.protectCredentialsFromPlaintext(&connection) }
     try await invocation.session.connect(by: try await connection.completed(in: invocation.session))
     invocation.console.writeErrorLine("connected to \(invocation.session.node.name)")
   }
@@ -61,13 +61,13 @@ extension Command {
 
 private struct ConnectOptions: CommandOptions {
   let endpoints: [String]
-  let namesHost: Bool
+  let hasHostFlag: Bool
 
   init(_ arguments: some Arguments) throws {
-    try Connection.rejectDetachedFile(arguments.words.first, after: arguments.flags)
+    try Connection.rejectFileAfterBareLocal(arguments.words.first, after: arguments.flags)
     endpoints = arguments.words.flatMap { Connection.endpoints(in: $0.text) }
-    namesHost = GlobalFlags.host.contains { arguments.isGiven($0) }
-    guard arguments.words.isEmpty, !namesHost else { return }
+    hasHostFlag = GlobalFlags.host.contains { arguments.isGiven($0) }
+    guard arguments.words.isEmpty, !hasHostFlag else { return }
     throw ShellError.badArguments(
       "connect needs <endpoint>...", plainly: "connect needs an endpoint, --local or --ssh",
       usage: arguments.command.usage)
@@ -96,8 +96,8 @@ extension Invocation {
     console.writeErrorLine("connected to \(name); use `connect all` to return to the whole cluster")
   }
 
-  /// Keeps the credentials of a context or a configuration file from going to another cluster unnoticed.
-  fileprivate func keepCredentialsWithTheirCluster(_ connection: inout Connection) async throws(ShellError) {
+  /// Drops or warns about the credentials of a context or a configuration file, if they may go to another cluster.
+  fileprivate func protectCredentialsFromOtherCluster(_ connection: inout Connection) async throws(ShellError) {
     guard let source = connection.credentialSource else { return }
     if connection.sshHost == session.connection.sshHost, await session.isConnected(to: connection.endpoints) { return }
     let owner =
@@ -105,11 +105,11 @@ extension Invocation {
       case .context(let name): "context \(name)"
       case .configuration: "the configuration that --local read"
       }
-    try withholdCredentials(of: &connection, because: "this may not be the cluster of \(owner)")
+    try dropOrWarnAboutCredentials(of: &connection, because: "this may not be the cluster of \(owner)")
   }
 
-  /// Keeps the credentials of a TLS session from going to an endpoint without TLS unnoticed.
-  fileprivate func protectInheritedCredentials(of connection: inout Connection) throws(ShellError) {
+  /// Drops or warns about the credentials of a TLS session, if they would go to an endpoint without TLS.
+  fileprivate func protectCredentialsFromPlaintext(_ connection: inout Connection) throws(ShellError) {
     let areInherited =
       !isGiven(GlobalFlags.user) && !isGiven(GlobalFlags.password) && connection.token == session.connection.token
     guard connection.hasCredentials, areInherited, let current = etcd.unwrapped as? RemoteEtcd,
@@ -117,10 +117,10 @@ extension Invocation {
       let next = try? session.open(connection).etcd.unwrapped as? RemoteEtcd,
       let plaintextEndpoint = next.givenEndpoints.first(where: { !next.usesTLS(at: $0) })
     else { return }
-    try withholdCredentials(of: &connection, because: "\(plaintextEndpoint) does not use TLS")
+    try dropOrWarnAboutCredentials(of: &connection, because: "\(plaintextEndpoint) does not use TLS")
   }
 
-  private func withholdCredentials(of connection: inout Connection, because reason: String) throws(ShellError) {
+  private func dropOrWarnAboutCredentials(of connection: inout Connection, because reason: String) throws(ShellError) {
     // A script only gets a warning, because it may rely on staying logged in as the same user.
     guard session.mode == .prompt else {
       return try session.warn(

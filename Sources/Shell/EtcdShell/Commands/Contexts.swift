@@ -94,7 +94,7 @@ extension Connection {
     define(asContext: name.text)
     readOnlyContext = flags[ContextFlags.isReadOnly] ? name.text : nil
     color = flags[ContextFlags.color]
-    if !namesNodes {
+    if !specifiesCluster {
       var error = ShellError.badArguments(
         "the context \(name.shown) has no endpoint", remedy: "add --endpoints, --local or --ssh to its definition",
         at: name)
@@ -113,7 +113,7 @@ extension Connection {
     return "to save this connection, add this line to ~/.etchrc: \(line.text)"
   }
 
-  static let ofContext: Session.ContextFinder = { name, session in
+  static let findContext: Session.ContextFinder = { name, session in
     try await session.contexts().connection(named: name).completed(in: session)
   }
 

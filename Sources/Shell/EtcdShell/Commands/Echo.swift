@@ -12,9 +12,9 @@ extension Command {
     // A program that drives a script may echo a marker to find the end of a command's output, so that line stays plain
     // text even with JSON output. With `:set frames on`, no such marker is needed.
     let session = invocation.session
-    let isEndMarker =
+    let mayBeMarker =
       session.mode == .script && !session.settings.showsFrames && !invocation.isGiven(GlobalFlags.format)
-    if invocation.printsFields, !isEndMarker { return invocation.report(["text": .key(Data(line.dropLast()))]) {} }
+    if invocation.printsFields, !mayBeMarker { return invocation.report(["text": .key(Data(line.dropLast()))]) {} }
     // Pass a script's own escape sequences through, but escape those from variables, which may hold a server's data.
     let hasUntrustedControls =
       invocation.console.isTerminal

@@ -30,7 +30,7 @@ extension Command {
     node.lab = nil
     node.growIntoCluster = nil
     let rehearsal = Session(
-      node: node, console: Console(sink: NoSink()), input: session.input, mode: .script, table: session.table,
+      node: node, console: Console(sink: DiscardingSink()), input: session.input, mode: .script, table: session.table,
       program: session.program
     ) { _ in throw ShellError("explain opens no connections", plainly: "`explain` cannot open new connections") }
     rehearsal.viewpoint = invocation.viewpoint
@@ -44,6 +44,6 @@ extension Command {
   }
 }
 
-private struct NoSink: Console.Sink {
+private struct DiscardingSink: Console.Sink {
   func write(_ bytes: [UInt8], toErrors: Bool) {}
 }

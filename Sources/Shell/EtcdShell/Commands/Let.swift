@@ -60,7 +60,7 @@ extension Command {
     do {
       try await invocation.runInner(on: output, tracedBy: trace)
     } catch  where result.isFull {
-      // The program failed because it was stopped at the limit, which is reported below.
+      // Ignore this failure: the command was stopped at the size limit, which is reported below.
     }
     output.flush()
     if result.isFull {

@@ -31,7 +31,7 @@ extension Command {
       for setting in Setting.all { invocation.reportRow(fields(of: setting)) { print(setting) } }
       return
     }
-    let setting = Setting.all.first { $0.name == name.text }!
+    let setting = Setting.all.first { $0.name == name.text }!  // The parser has validated the name.
     guard words.count > 1 else { return invocation.report(fields(of: setting)) { print(setting) } }
     let value = words[1]
     guard setting.values.contains(value.text) else {

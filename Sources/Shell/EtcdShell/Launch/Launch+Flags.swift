@@ -17,7 +17,7 @@ extension Launch {
     }
     var rest = Array(words[position...])
     if rest.isEmpty, !earlyCommandFlags.isEmpty {
-      // Reports the flag as unknown, because no command follows that could have it.
+      // No command follows that could have this flag, so parse it as a global one, which throws "unknown flag".
       var start = earlyCommandFlags.startIndex
       try FlagReader(flags: known, commandName: nil).read(earlyCommandFlags[...], &start, into: &flags)
     }
@@ -51,7 +51,7 @@ extension Launch {
         continue
       }
       let start = position
-      var ignored = FlagValues()
+      var ignored = FlagValues()  // The trial parse only tests whether this is one of the command's flags.
       if (try? FlagReader(flags: commandFlags, commandName: nil).read(words[...], &position, into: &ignored)) != nil {
         commandWords += words[start..<position]
         continue
@@ -60,9 +60,9 @@ extension Launch {
       // In `lock NAME etcd --data-dir DIR`, the flag is the program's, although the user has forgotten the `--`.
       let followsProgram =
         command?.group == .locks && (try? table.parse(commandWords))?.effects.contains(.runsPrograms) == true
-      let isUnixFlag = command?.group == .navigation && lacksDomain(words[start...])
+      let isUnixStyleDashD = command?.group == .navigation && isDashDWithoutDomain(words[start...])
       var belongsToProgram: Bool { followsProgram && isFlag(word, among: GlobalFlags.launch) }
-      if isFlag(word, among: sessionFlags), !isUnixFlag, !belongsToProgram {
+      if isFlag(word, among: sessionFlags), !isUnixStyleDashD, !belongsToProgram {
         try FlagReader(flags: sessionFlags, commandName: nil).read(words[...], &position, into: &flags)
       } else {
         // The command's own parser reports unknown and invalid flags.
@@ -73,8 +73,8 @@ extension Launch {
     words = commandWords + words[position...]
   }
 
-  /// True for the -d in `tree -d /app` and `du -d 2`, which can't stand for --discovery-srv.
-  private static func lacksDomain(_ words: ArraySlice<Word>) -> Bool {
+  /// True if the words start with a -d that can't mean `--discovery-srv DOMAIN`, as in `tree -d /app` or `du -d 2`.
+  private static func isDashDWithoutDomain(_ words: ArraySlice<Word>) -> Bool {
     guard let flag = words.first?.text, flag.hasPrefix("-d") else { return false }
     let value = flag == "-d" ? words.dropFirst().first?.text : String(flag.dropFirst(2).trimmingPrefix("="))
     guard let value else { return true }
@@ -92,7 +92,7 @@ extension Launch {
   }
 
   /// Reads `etch HOST:2379 …` as `etch --endpoints HOST:2379 …`.
-  static func nameBareEndpoint(in words: inout [Word], _ table: CommandTable) throws(ShellError) {
+  static func insertEndpointsFlag(in words: inout [Word], _ table: CommandTable) throws(ShellError) {
     var flags = FlagValues()
     let ownWords = Array(words.prefix { $0.text != "--" })
     let rest = try readLeadingFlags(ownWords, GlobalFlags.program + GlobalFlags.all, table, into: &flags)

@@ -122,6 +122,6 @@ extension Launch {
     let usesLab =
       !connection.endpoints.isEmpty && connection.sshDestination == nil
       && connection.endpoints.allSatisfy { labEndpoints.contains($0) || labEndpoints.contains("http://\($0)") }
-    return (usesLab || !connection.namesNodes) ? path : nil
+    return (usesLab || !connection.specifiesCluster) ? path : nil
   }
 }

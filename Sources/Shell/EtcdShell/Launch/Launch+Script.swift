@@ -23,7 +23,7 @@ extension Launch {
     }
     // `etch --local FILE` must not run a configuration file as a script.
     if flags[GlobalFlags.local] == GlobalFlags.local.flag.valueIfOmitted, !isMarkedAsScript(path) {
-      try Connection.rejectDetachedFile(first, after: flags)
+      try Connection.rejectFileAfterBareLocal(first, after: flags)
     }
     try flags.set(GlobalFlags.file.flag, to: first.bytes, word: first)
     guard let extra = try readLeadingFlags(Array(rest.dropFirst()), known, table, into: &flags).first else {

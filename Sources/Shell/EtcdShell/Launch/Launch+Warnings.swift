@@ -16,7 +16,7 @@ extension Launch {
     -> Warning?
   {
     if node == .remote { return nil }
-    if usesDefaultMemoryNode, let warning = missingCluster(flags, inherited, environment) { return warning }
+    if usesDefaultMemoryNode, let warning = noClusterWarning(flags, inherited, environment) { return warning }
     if let flag = GlobalFlags.security.first(where: flags.isGiven) {
       return Warning(
         "--\(flag.name) is ignored, because the embedded node needs no login or TLS",
@@ -30,7 +30,7 @@ extension Launch {
   }
 
   /// A warning if the user may have expected `--config-file` to connect to the server that the file describes.
-  func mistakenConfigFile(of local: LocalNodes.Node) -> Warning? {
+  func warningAboutConfigFile(of local: LocalNodes.Node) -> Warning? {
     let isOnlyClusterFlag = clusterFlags.count == 1
     guard let file = embedded.configFile, followUp == nil, isOnlyClusterFlag else { return nil }
     let warning = Warning(
@@ -39,7 +39,7 @@ extension Launch {
         "to connect to the server that the file describes, use `--local=\(file)`; if you want a new node, add `--nodes 1`"
     )
     if local.hasFileOfRealServer { return warning }
-    // Only a short command that needs existing data gets a warning. Others get a note: a new node may be intended.
+    // Reduce the warning to a note, because a new node may be intended, unless a brief command needs existing data.
     guard local.hasFileWithClientURLs, let command,
       command.allEffects.isDisjoint(with: [.keepsRunning, .runsPrograms, .runsLines]),
       [.keys, .navigation, .health, .members, .auth, .v2].contains(command.command.group)
@@ -48,7 +48,8 @@ extension Launch {
     return warning
   }
 
-  private func missingCluster(_ flags: FlagValues, _ inherited: FlagValues, _ environment: [String: String]) -> Warning?
+  private func noClusterWarning(_ flags: FlagValues, _ inherited: FlagValues, _ environment: [String: String])
+    -> Warning?
   {
     var remedy = "pass --endpoints, --local or --context, or `--nodes 1` for an in-memory node"
     if case .prompt = mode { remedy = "use `connect ENDPOINTS` or `connect --local`" }
@@ -107,7 +108,7 @@ extension Launch {
   mutating func addNoteForTrailingNodeFlag(_ flags: FlagValues, leadingFlags: FlagValues) {
     guard let flag = GlobalFlags.embedded.first(where: flags.isGiven),
       !GlobalFlags.embedded.contains(where: leadingFlags.isGiven), let command, !command.isOffline,
-      connection.namesNodes || command.effects.contains(.judgesHealth)
+      connection.specifiesCluster || command.effects.contains(.judgesHealth)
     else { return }
     warnings.append(
       Warning(

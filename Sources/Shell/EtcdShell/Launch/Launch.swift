@@ -39,7 +39,7 @@ struct Launch: Sendable {
   /// The value of `--nodes`.
   var nodeCount: Int?
   var dataDirectory: String?
-  /// Whether the snapshot may be damaged.
+  /// True with `--salvage`, which accepts a damaged snapshot.
   var salvages = false
   /// The WAL to replay onto the snapshot. Without a snapshot, the node is a copy of this directory.
   var replay: ReplayOptions?
@@ -85,7 +85,7 @@ struct Launch: Sendable {
     startupFile = environment["HOME"].map { "\($0)/.etchrc" }
     // The calling shell has already interpreted unquoted semicolons, so any `;` left is literal.
     var words = arguments.dropFirst().map { Word($0, endsBare: false) }
-    if program == .etch, words.contains(where: \.looksLikeEndpoint) { try Self.nameBareEndpoint(in: &words, table) }
+    if program == .etch, words.contains(where: \.looksLikeEndpoint) { try Self.insertEndpointsFlag(in: &words, table) }
     let externalProgram = program == .etch ? try Self.takeProgram(from: &words, table) : nil
 
     // Read the flags before the command into `flags`. `rest` gets the command and everything after it.
@@ -107,10 +107,10 @@ struct Launch: Sendable {
     if program == .etch, rest.map(\.text) == ["-"] { rest = [] }
     let leadingFlags = flags
     if !rest.isEmpty, !isVersion2 { try Self.extractSessionFlags(&rest, self.table, &flags) }
-    try Connection.rejectDetachedFile(rest.first, after: flags)
+    try Connection.rejectFileAfterBareLocal(rest.first, after: flags)
     try Self.addWatchedKey(&rest, environment, self.table)
 
-    // An exported ETCDCTL_ENDPOINTS must not send the script that seeds an embedded node to a real cluster.
+    // Ignore the connection variables if the script seeds an embedded node, so that it can't reach a real cluster.
     let isSeeded = externalProgram != nil || flags[GlobalFlags.stay]
     let isIsolated = isSeeded && !GlobalFlags.remote.contains(where: flags.isGiven)
     let environmentFlags = try readEnvironment(
@@ -265,7 +265,7 @@ struct Launch: Sendable {
       return
     }
     if embedded.listens { return }  // Keeps the default, an in-memory node.
-    if connection.namesNodes {
+    if connection.specifiesCluster {
       node = .remote
     } else if case .oneShot = mode {
       connection.useDefaultEndpoints()
@@ -336,8 +336,7 @@ struct Launch: Sendable {
     }
   }
 
-  /// True if the command uses no node, so that a missing certificate or password doesn't matter. A line that cannot be
-  /// parsed won't run at all.
+  /// True if the single command works offline or can't be parsed, so that no certificate or password is needed.
   var needsNoNode: Bool {
     guard case .oneShot = mode else { return false }
     return command?.isOffline ?? true
@@ -381,7 +380,7 @@ struct Launch: Sendable {
       guard let flag = GlobalFlags.withVariable.first(where: { $0.variable == variable }) else {
         let isKnown = ["ETCDCTL_API", "ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END"].contains(variable)
         let isReadAsV2 = isVersion2 && V2GlobalFlags.successor(ofVariable: variable) != nil
-        if !isKnown, !isReadAsV2 { warnAbout(variable) }
+        if !isKnown, !isReadAsV2 { warnOfUnknownVariable(variable) }
         continue
       }
       try flags.set(flag, toVariable: variable, in: environment)
@@ -389,7 +388,7 @@ struct Launch: Sendable {
     return flags
   }
 
-  private mutating func warnAbout(_ variable: String) {
+  private mutating func warnOfUnknownVariable(_ variable: String) {
     if let flag = V2GlobalFlags.successor(ofVariable: variable) {
       return warnings.append(Warning("\(variable) is ignored unless ETCDCTL_API=2; use \(flag.variable)"))
     }

@@ -22,12 +22,13 @@ struct ScriptCheck {
     settings.writes = settings.writes.isAtomic ? .atomic : .direct
     let none = LocalNodes.none
     let localNodes = LocalNodes(
-      boot: { [etcd] _, _ in throw etcd.end() }, restore: none.restore, clusterID: none.clusterID,
+      boot: { [etcd] _, _ in throw etcd.cancelCommand() }, restore: none.restore, clusterID: none.clusterID,
       reusesIDs: none.reusesIDs, members: none.members, hash: none.hash, v2Content: none.v2Content)
     session = Session(
-      node: node, console: Console(sink: NoOutput(errors: console)), input: CheckInput(), mode: .script,
-      table: launch.table, settings: settings, localNodes: localNodes, findContext: { [etcd] _, _ in throw etcd.end() }
-    ) { [etcd] _ in throw etcd.end() }
+      node: node, console: Console(sink: WarningsOnlySink(errors: console)), input: CheckInput(), mode: .script,
+      table: launch.table, settings: settings, localNodes: localNodes,
+      findContext: { [etcd] _, _ in throw etcd.cancelCommand() }
+    ) { [etcd] _ in throw etcd.cancelCommand() }
     session.changeVariables { $0 = launch.variables }
   }
 
@@ -79,13 +80,15 @@ struct ScriptCheck {
 
   /// Throws the line's first mistake.
   private func check(_ line: Line) async throws {
-    let placeholderWords = session.wordsWithResults(in: line.statement)
+    let placeholderWords = session.wordsUsingLetResults(in: line.statement)
     // Define the variable even if its `let` is invalid, so that later uses don't cause further errors.
-    defer { session.keepPlaceholder(for: line) }
+    defer { session.assignPlaceholder(for: line) }
     var mistakes: [any Error] = []
     do { _ = try session.review(line) } catch { mistakes.append(error) }
     // Simulate even a refused command, so that it consumes its input lines and they aren't checked as commands.
-    do { try await check(try line.command.get(), line.statement, usesPlaceholders: !placeholderWords.isEmpty) } catch {
+    do {
+      try await simulate(try line.command.get(), line.statement, usesPlaceholders: !placeholderWords.isEmpty)
+    } catch {
       mistakes.append(error)
     }
     let certainMistake = mistakes.first { mistake in
@@ -96,9 +99,9 @@ struct ScriptCheck {
     if let certainMistake { throw certainMistake }
   }
 
-  private func check(_ outer: CommandTable.Parsed, _ statement: Statement, usesPlaceholders: Bool) async throws {
+  private func simulate(_ outer: CommandTable.Parsed, _ statement: Statement, usesPlaceholders: Bool) async throws {
     let layers = outer.layers
-    var parsed = layers[layers.count - 1]
+    var parsed = layers[layers.count - 1]  // The innermost command, such as the `get` in `time get KEY`.
     let effects = parsed.effects
     let skippedSteps = session.script.skippedSteps
     defer { for layer in layers { session.script.skippedSteps.add(layer, session.variables) } }
@@ -112,7 +115,7 @@ struct ScriptCheck {
         || files.contains { skippedSteps.writes($0.text) || $0.text.hasPrefix("/dev/") })
     let isSourceCommand = effects.contains([.runsLines, .readsFiles])
     if isSourceCommand {
-      // Check an unknown file anyway if it already exists and its name has no placeholder.
+      // Skip an unknown script only if it can't be opened yet, or if its name may have a placeholder.
       if isFileUnknown, (try? session.reader(sourcing: parsed.words[0])) == nil || usesPlaceholders { return }
       let status = await run(try session.reader(sourcing: parsed.words[0]))
       if status != ExitStatus.success { throw ExitAfterReport(status: status) }
@@ -147,12 +150,12 @@ struct ScriptCheck {
 
 extension Session {
   /// Sets the variable of a `let` that isn't run to `1`, which is valid as a number, a duration and a lease ID.
-  func keepPlaceholder(for line: Line) {
+  func assignPlaceholder(for line: Line) {
     if let name = line.assignedName { changeVariables { $0.keep(Array("1".utf8), revision: 1, as: name) } }
   }
 
   /// The words that use the result of a `let`.
-  func wordsWithResults(in statement: Statement) -> [Word] {
+  func wordsUsingLetResults(in statement: Statement) -> [Word] {
     let variables = variables
     return settings.expanded(statement.words).filter { word in
       var word = word
@@ -163,7 +166,7 @@ extension Session {
 }
 
 /// Passes on the warnings and notes about a script, and nothing that its commands print.
-private struct NoOutput: Console.Sink {
+private struct WarningsOnlySink: Console.Sink {
   let errors: Console
 
   func write(_ bytes: [UInt8], toErrors: Bool) {

@@ -14,8 +14,8 @@ struct ScriptPreflight {
   /// False after a line that may change the connection or the members, or wait for them.
   private var isConnectionKnown = true
   /// True after a command such as `txn`, which reads some of the following lines.
-  private var mayBeData = false
-  /// False after `cd`, which changes the keys that the script's own lines name.
+  private var mayBeInInputLines = false
+  /// False after `cd`, which makes key names relative to a directory.
   private var isAtTopLevel: Bool
   private var isOver = false
   private var status = ExitStatus.success
@@ -62,7 +62,7 @@ struct ScriptPreflight {
         first = statement.words.first
         try await check(statement, &runbook)
       } catch {
-        if mayBeData || session.settings.keepsGoing { continue }
+        if mayBeInInputLines || session.settings.keepsGoing { continue }
         report(ShellError(any: error), at: first, in: reader)
       }
     }
@@ -75,20 +75,20 @@ struct ScriptPreflight {
     }
     let (line, kind) = runbook.read(statement)
     let isPastedClientLine = kind.pasted != nil  // Such as `etcdctl put a b`, whose keys `cd` doesn't affect.
-    if isPastedClientLine { mayBeData = false }
-    let usesResults = !session.wordsWithResults(in: statement).isEmpty
+    if isPastedClientLine { mayBeInInputLines = false }
+    let usesResults = !session.wordsUsingLetResults(in: statement).isEmpty
     if usesResults {
       isConnectionKnown = false
       runbook.connected = nil
     }
-    defer { session.keepPlaceholder(for: line) }
+    defer { session.assignPlaceholder(for: line) }
     // Stop without an error if the placeholder for a `let` result may be what makes the line invalid.
     if usesResults, case .failure(let error) = line.command, !line.isCertain(error) { return stop() }
     guard try await runbook.admit(line, of: kind) else { return }
     do {
       let parsed = try session.review(line)
       try Guards(of: session).checkForm(of: parsed, isKept: false)
-      for layer in parsed.layers { try await follow(layer, isPasted: isPastedClientLine, usesResults: usesResults) }
+      for layer in parsed.layers { try await track(layer, isPasted: isPastedClientLine, usesResults: usesResults) }
       if !usesResults, isPastedClientLine || isAtTopLevel { try checkOptions(of: parsed) }
     } catch {
       throw line.masked(error, in: session)
@@ -102,13 +102,13 @@ struct ScriptPreflight {
   }
 
   /// Updates the simulated state with the command's effects on later lines.
-  private mutating func follow(_ parsed: CommandTable.Parsed, isPasted: Bool, usesResults: Bool) async throws {
+  private mutating func track(_ parsed: CommandTable.Parsed, isPasted: Bool, usesResults: Bool) async throws {
     let effects = parsed.effects
     let command = parsed.command
-    let isHarmless = isPasted || effects.writes || effects.contains(.configures) || command === Command.echo
-    if !isHarmless || command.group == .members || effects.contains(.connects) { isConnectionKnown = false }
+    let keepsConnection = isPasted || effects.writes || effects.contains(.configures) || command === Command.echo
+    if !keepsConnection || command.group == .members || effects.contains(.connects) { isConnectionKnown = false }
     if parsed.mayReadNextLines {
-      mayBeData = true
+      mayBeInInputLines = true
       // `import -` may read all that is left.
       if effects.contains(.readsFiles) { stop() }
     }

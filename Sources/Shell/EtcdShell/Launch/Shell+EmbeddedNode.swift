@@ -32,7 +32,7 @@ extension Shell {
     if let directory = start.directory, isNewDirectory, console.isTerminal || !start.isCopy {
       console.writeErrorLine("note: created a new data directory in \(directory)")
     }
-    if launch.nodeWarning == nil { launch.nodeWarning = launch.mistakenConfigFile(of: local) }
+    if launch.nodeWarning == nil { launch.nodeWarning = launch.warningAboutConfigFile(of: local) }
     if let notice = local.notice { console.writeErrorLine(notice) }
     var node = Session.Node(
       etcd: local.etcd, name: name, kind: launch.usesDefaultMemoryNode ? .memoryByDefault : start.nodeKind)
@@ -75,7 +75,8 @@ extension LocalNodes.Start {
 }
 
 extension Launch {
-  /// Avoids creating a data directory only to read it, since its path is probably mistyped.
+  /// Decides how to start if the data directory is missing. If the session only reads, the path is probably mistyped,
+  /// so this throws or selects an in-memory node instead of creating the directory.
   fileprivate func start(inNewDirectory requested: LocalNodes.Start, _ console: Console) throws(ShellError)
     -> LocalNodes.Start
   {

@@ -48,13 +48,13 @@ public struct Shell: Sendable {
       return try await run(launch, console, environment)
     } catch {
       let mask = SecretMask(arguments.dropFirst().map { Word($0, endsBare: false) }, table: .standard)
-      let masked = mask.applied(to: namingServerSetting(in: error))
+      let masked = mask.applied(to: addingServerFlagAdvice(in: error))
       return CommandTable.standard.status(ofFailure: Self.report(masked, console, program), in: command)
     }
   }
 
   /// Explains where one of etcd's server flags belongs, if the shell has rejected it.
-  private func namingServerSetting(in error: any Error) -> any Error {
+  private func addingServerFlagAdvice(in error: any Error) -> any Error {
     guard var error = error as? ShellError,
       let name = error.message.wholeMatch(of: /unknown flag: --([a-z0-9-]+).*/)?.1
     else { return error }
@@ -89,7 +89,7 @@ public struct Shell: Sendable {
     if launch.node == .remote, launch.needsNoNode {
       // Save the connection flags before they are reset, because suggested commands must name the user's cluster.
       launchArguments = launch.nodeArguments
-      launch.connection = launch.connection.forCommandOnFiles
+      launch.connection = launch.connection.forOfflineCommand
       launch.connection.useDefaultEndpoints()
     } else if launch.node == .remote {
       launch.connection = try await launch.connection.withHostAccess(reportingTo: console)
@@ -183,7 +183,7 @@ public struct Shell: Sendable {
       program: launch.program, executablePath: launch.executablePath, isUnderSudo: launch.isUnderSudo,
       localNodes: localNodes, historyFile: historyFile,
       startupFile: launch.startupFile,
-      credentials: launch.credentials, connection: launch.connection, findContext: Connection.ofContext
+      credentials: launch.credentials, connection: launch.connection, findContext: Connection.findContext
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
     session.script.nodeWarning = launch.nodeWarning

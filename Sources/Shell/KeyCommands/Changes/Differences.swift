@@ -82,7 +82,7 @@ final class Differences: Sendable {
     }
   }
 
-  /// The evidence needed to mask a value as secret. Output that programs read needs stronger evidence.
+  /// How certain it must be that a value is secret before it is masked. The threshold is lowest for a person.
   private var neededEvidence: SecretEvidence {
     if invocation.personTypesAndReads { .appearance } else if invocation.printsFields { .name } else { .token }
   }

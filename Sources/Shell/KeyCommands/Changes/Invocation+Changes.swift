@@ -15,7 +15,7 @@ enum WholeValues {
 
 extension Invocation {
   /// Whether to print only the changed parts of values, as at a terminal. Pipes and the other formats get whole values.
-  var showsChanges: Bool {
+  var showsDiffs: Bool {
     personReadsResults && format == .simple && !isHex && !flags[WholeValues.flag]
   }
 

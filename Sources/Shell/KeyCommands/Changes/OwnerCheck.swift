@@ -63,7 +63,7 @@ struct OwnerCheck {
       return false
     }
     for owner in owners {
-      // Directories are plurals, so the last letter is dropped (policy, policies). Nodes are stored as "minions".
+      // Drop the last letter to get a prefix of the plural directory name (policy, policies). Nodes are in "minions".
       let stem = owner.kind == "Node" ? "minions" : String(owner.kind.lowercased().dropLast())
       let ending = Data("/\(owner.name)".utf8)
       for directory in [stem, "\(owner.group)/"] {  // Custom resources are stored under their API group.

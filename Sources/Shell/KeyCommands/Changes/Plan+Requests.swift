@@ -26,7 +26,7 @@ extension Plan {
 
   /// Sends a deletion, as a conditional transaction if it was confirmed. Returns nil after a dry run.
   func carryOut(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
-    guard isPreviewed || isWide else { return try await invocation.etcd.deleteRange(request) }
+    guard isPreviewed || needsConfirmation else { return try await invocation.etcd.deleteRange(request) }
     let response = try await carryOut(TxnRequest(deleting: request)) {
       TxnResponse(wrapping: try await invocation.etcd.deleteRange(request))
     }
@@ -49,7 +49,7 @@ extension Plan {
       }
       try await invocation.confirm(await survey.question(question(survey.summary), by: invocation))
     } catch let error as EtcdError where error.code == .permissionDenied {
-      try await confirmUnseen()
+      try await confirmWithoutPreview()
       return true
     }
     try await preview.walk { step in
@@ -67,12 +67,12 @@ extension Plan {
       try await confirm(try await survey(preview.changes), of: preview)
       return preview
     } catch let error as EtcdError where error.code == .permissionDenied {
-      try await confirmUnseen()
+      try await confirmWithoutPreview()
       return nil
     }
   }
 
-  private func confirmUnseen() async throws {
+  private func confirmWithoutPreview() async throws {
     try await invocation.confirm(
       "the affected keys cannot be shown, because you do not have permission to read them; continue?")
   }

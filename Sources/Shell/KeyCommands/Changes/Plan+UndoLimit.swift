@@ -26,7 +26,7 @@ extension Plan {
   }
 
   private func informIfExceeded(_ isExceeded: () async throws -> Bool) async throws {
-    let skipsQuestion = isWide && mode == .direct && invocation.isTypedAtPrompt
+    let skipsQuestion = needsConfirmation && mode == .direct && invocation.isTypedAtPrompt
     guard skipsQuestion, await invocation.etcd.mayBeLarger(than: undoLimit) else { return }
     // Ignore errors, because a user may be permitted to write keys but not to read them.
     if (try? await isExceeded()) == true { invocation.inform(invocation.session.announceUndoLimit()) }

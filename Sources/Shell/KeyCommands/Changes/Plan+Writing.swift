@@ -38,7 +38,7 @@ extension Plan {
         throw await failure(cause, of: writer, done)
       }
 
-      // An atomic script or a dry run has written nothing yet.
+      // Report no revisions for an atomic script or a dry run, which has written nothing yet.
       let revisions = invocation.session.settings.writes.isHeldBack ? nil : writer.revisions
       if let revisions, revisions.count > 1 { informOfSplit(into: revisions) }
       showRemarks(of: summary)
@@ -88,7 +88,7 @@ extension Plan {
     if writer.unknownCount > 0 {
       progress += "; etcd did not confirm \(writer.unknownCount) more, which may also have been \(done)"
     }
-    // A command with a revision may not be repeatable: -1 or 5m would now refer to a different revision.
+    // Don't suggest repeating a command that takes a revision, because -1 or 5m would now mean a different one.
     let isRepeatable =
       !invocation.isGiven(Revision.start) && !invocation.command.parameters.contains { $0.kind == .pastKey }
     if Task.isCancelled, isRepeatable { progress += "; run the same command again to finish" }

@@ -42,8 +42,8 @@ struct Plan: Sendable {
   }
 
   let invocation: Invocation
-  /// True if the changes need confirmation. False if the command line names each affected key.
-  var isWide = true
+  /// False if the command line names each affected key.
+  var needsConfirmation = true
   /// Overrides how a dry run prints each change.
   var show: (@Sendable (KeyChange) -> Void)?
 
@@ -51,7 +51,7 @@ struct Plan: Sendable {
     if isDryRun { return .dryRun }
     // A full-screen view such as `browse` asks before every change.
     if Question.askInView != nil { return .confirmed }
-    return isWide && invocation.asksForConfirmation ? .confirmed : .direct
+    return needsConfirmation && invocation.asksForConfirmation ? .confirmed : .direct
   }
 
   var isDryRun: Bool { invocation[DryRun.flag] }
@@ -59,7 +59,7 @@ struct Plan: Sendable {
   /// True if the user sees the changes first. The change set must then include each key's old state, and be repeatable.
   var isPreviewed: Bool { mode != .direct }
 
-  /// The revision to compute the changes from: a fixed one for a preview, otherwise 0.
+  /// The revision to compute the changes from: a fixed one for a preview, otherwise 0, which means the latest.
   func baseRevision() async throws(EtcdError) -> Int64 { isPreviewed ? try await invocation.etcd.currentRevision() : 0 }
 
   /// Lists, confirms or writes the changes, depending on ``mode``. Returns nil after a dry run.

@@ -41,7 +41,7 @@ enum Registry {
 
 extension Invocation {
   /// Asks for confirmation before writing a value that would harm a Kubernetes cluster.
-  func confirmHarmless(_ value: Data, at key: Data, otherwise state: String) async throws {
+  func confirmIfHarmful(_ value: Data, at key: Data, otherwise state: String) async throws {
     guard Registry.contains(key), asksForConfirmation, let harm = await harm(of: value, at: key) else { return }
     try await confirm(Question("\(harm); write it anyway?"), otherwise: state)
   }
@@ -61,7 +61,7 @@ extension Invocation {
   }
 
   /// Warns if Kubernetes would delete the object that this put restores, as with `put KEY < FILE`.
-  func checkObjectStays(in put: PutRequest) async throws(ShellError) {
+  func warnIfKubernetesWouldDelete(in put: PutRequest) async throws(ShellError) {
     guard KubernetesObject.mayBe(put.value) else { return }
     let kv = KeyValue(put.key, put.value, lease: put.lease)
     let step = ChangeSet.Step(changes: [KeyChange(key: put.key, new: kv)])

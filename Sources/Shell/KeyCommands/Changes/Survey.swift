@@ -18,7 +18,7 @@ struct Survey {
   let undoSize: Int
   private let tallies: [KeyChange.Kind: KeyTally]
   /// The write to Kubernetes' keys that is checked in depth: the first that looks harmful, or else simply the first.
-  private let suspect: KeyValue?
+  private let writeToCheck: KeyValue?
 
   init(of changes: ChangeSet, _ visit: (ChangeSet.Step) -> Void) async throws {
     var tallies: [KeyChange.Kind: KeyTally] = [:]
@@ -36,7 +36,7 @@ struct Survey {
     }
     self.undoSize = undoSize
     self.tallies = tallies
-    suspect = harmful ?? firstRegistryWrite
+    writeToCheck = harmful ?? firstRegistryWrite
   }
 
   var lines: [String] {
@@ -52,7 +52,7 @@ struct Survey {
 
   func question(_ text: String, by invocation: Invocation) async -> Question {
     var question = Question(text, facts: lines)
-    if let suspect, let harm = await invocation.harm(of: suspect.value, at: suspect.key) {
+    if let writeToCheck, let harm = await invocation.harm(of: writeToCheck.value, at: writeToCheck.key) {
       question.text = "\(harm); \(text)"
     }
     guard tallies.values.contains(where: { !$0.isComplete }) else { return question }

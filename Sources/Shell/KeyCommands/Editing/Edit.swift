@@ -51,8 +51,8 @@ private struct Editing {
     self.invocation = invocation
     key = invocation.words[0].data
     (old, revision) = try await invocation.etcd.pair(key)
-    value = try invocation.edited(old)
-    file = try EditedFile(value.text, of: key.ending(in: value.suffix))
+    value = try invocation.editableValue(old)
+    file = try EditedFile(value.text, of: key.ensuringSuffix(value.suffix))
   }
 
   /// Runs the editor, and validates and writes the result. Returns false if the user wants to edit again.
@@ -99,7 +99,7 @@ private struct Editing {
     if new.allSatisfy(" \n".utf8.contains) {
       try await invocation.confirm("the edited value is empty; write it anyway?")
     }
-    try await invocation.confirmHarmless(new, at: key, otherwise: unsavedNote)
+    try await invocation.confirmIfHarmful(new, at: key, otherwise: unsavedNote)
     let request = PutRequest.with {
       $0.key = key
       $0.value = new
@@ -114,7 +114,7 @@ private struct Editing {
     switch outcome {
     case .done(let response):
       file.remove()
-      if invocation.showsChanges, value.isLaidOut {
+      if invocation.showsDiffs, value.isSingleLineJSON {
         invocation.show(change, after: change.kind.sign + invocation.label(ofKey: key), before: "")
       } else {
         Differences(invocation).show(change, between: (revision, response.header.revision))
@@ -142,7 +142,7 @@ private struct Editing {
       }
       throw error
     }
-    try await askAgain(Question("edit again?", facts: [message] + (flaw.place?.excerpt(of: text) ?? [])))
+    try await confirmRetry(Question("edit again?", facts: [message] + (flaw.place?.excerpt(of: text) ?? [])))
   }
 
   private mutating func offerMerge(of text: Data, with current: KeyValue?) async throws {
@@ -155,14 +155,14 @@ private struct Editing {
     guard let current else {
       var facts = [message]
       if let old, old.lease != 0 { facts.append("if you recreate the key, it has no lease and will no longer expire") }
-      return try await askAgain(Question("edit again and recreate the key?", facts: facts))
+      return try await confirmRetry(Question("edit again and recreate the key?", facts: facts))
     }
     let facts = invocation.lines(of: KeyChange(key: key, old: old, new: current), after: message + ":")
-    try await askAgain(Question("merge your changes with the key's current value and edit again?", facts: facts))
+    try await confirmRetry(Question("merge your changes with the key's current value and edit again?", facts: facts))
     do {
-      let theirs = try invocation.edited(current)
+      let theirs = try invocation.editableValue(current)
       let merged = try EditedFile(
-        LineMerge.merged(text, theirs.text, from: value.text), of: key.ending(in: theirs.suffix))
+        LineMerge.merged(text, theirs.text, from: value.text), of: key.ensuringSuffix(theirs.suffix))
       file.remove()
       value = theirs
       file = merged
@@ -172,7 +172,7 @@ private struct Editing {
     }
   }
 
-  private func askAgain(_ question: Question) async throws {
+  private func confirmRetry(_ question: Question) async throws {
     var question = question
     question.isYesByDefault = true
     do {
@@ -185,13 +185,13 @@ private struct Editing {
 }
 
 extension Invocation {
-  fileprivate func edited(_ kv: KeyValue?) throws(ShellError) -> EditedValue {
+  fileprivate func editableValue(_ kv: KeyValue?) throws(ShellError) -> EditedValue {
     try EditedValue(kv?.value ?? Data(), of: words[0], decodes: decodesValues)
   }
 }
 
 extension Data {
-  fileprivate func ending(in suffix: String) -> Data {
+  fileprivate func ensuringSuffix(_ suffix: String) -> Data {
     self.suffix(suffix.utf8.count).elementsEqual(suffix.utf8) ? self : self + suffix.utf8
   }
 }

@@ -31,7 +31,7 @@ struct EditedValue {
       throw ShellError(
         "\(key.shown) \(problem)", remedy: "use kubectl to change this object", status: ExitStatus.unsupported, at: key)
     } else if fragile == .json, decodes {
-      let isMultiline = stored.dropLast().contains(.newline)
+      let isMultiline = stored.dropLast().contains(.newline)  // A trailing newline doesn't count.
       let indented = isMultiline ? nil : PrettyJSON.text(of: stored, spacing: .lines)
       let spacing = Self.closestSpacing(to: stored)
       form = .json(indented == nil ? nil : spacing)
@@ -64,8 +64,7 @@ struct EditedValue {
     }
   }
 
-  /// True for JSON that is stored on one line, where a line diff would show the entire value.
-  var isLaidOut: Bool { if case .json(_?) = form { true } else { false } }
+  var isSingleLineJSON: Bool { if case .json(_?) = form { true } else { false } }
 
   /// True if the editor's text could be stored with `put`. A Kubernetes object has to be encoded again first.
   var isTextStorable: Bool { if case .kubernetes = form { false } else { true } }

@@ -7,13 +7,13 @@ import ShellLanguage
 import ShellOutput
 
 extension Command {
-  static let replacedRevision = Flag.integer(
+  static let ifRevision = Flag.integer(
     "if-rev", "overwrite a key only if it has not changed after this revision; use 0 to never overwrite")
   private static let sourceAndDestination = [Parameter("key", .key), Parameter("new_key", .key, .receives)]
 
   package static let cp = Command(
     "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: sourceAndDestination,
-    flags: Flag.list(Scope.prefix, Scope.exclusions, replacedRevision) + Plan.flags,
+    flags: Flag.list(Scope.prefix, Scope.exclusions, ifRevision) + Plan.flags,
     details: """
       Copies the value to new_key, overwriting any existing value. If new_key ends with a slash, the key is copied
       into that directory. The copy is not attached to a lease.
@@ -29,7 +29,7 @@ extension Command {
 
   package static let mv = Command(
     "mv", group: .keys, summary: "Renames a key, or all keys with a prefix", parameters: sourceAndDestination,
-    flags: Flag.list(Scope.prefix, Scope.exclusions, replacedRevision) + Plan.flags,
+    flags: Flag.list(Scope.prefix, Scope.exclusions, ifRevision) + Plan.flags,
     details: """
       Renames the key to new_key, overwriting any existing value. If new_key ends with a slash, the key is moved into
       that directory. Each key moves atomically and keeps its lease, but moving many keys can take several
@@ -64,9 +64,9 @@ private struct Transfer {
       throw ShellError.badArguments("the source and the destination are the same key", at: destinationWord)
     }
     try refuseDotSegments()
-    try await invocation.refusePlaceholder(at: [pastRevision])
+    try await invocation.refuseIfBothKeyAndDirectory(at: [pastRevision])
     let maxModRevision =
-      try invocation.isGiven(Command.replacedRevision) ? invocation.count(Command.replacedRevision) : nil
+      try invocation.isGiven(Command.ifRevision) ? invocation.count(Command.ifRevision) : nil
     let isOneKeyAtPrompt = !isPrefix && invocation.isTypedAtPrompt
     let target = isOneKeyAtPrompt ? try await existingTarget(new, isIntoDirectory: isIntoDirectory) : nil
     if maxModRevision == 0, target != nil {
@@ -74,12 +74,13 @@ private struct Transfer {
     }
     // Confirm overwriting a key inside a directory, since the command line doesn't name that key.
     let overwritesUnnamedKey = isIntoDirectory && target != nil
-    let plan = Plan(invocation: invocation, isWide: isPrefix || overwritesUnnamedKey || Registry.contains(new))
+    let plan = Plan(
+      invocation: invocation, needsConfirmation: isPrefix || overwritesUnnamedKey || Registry.contains(new))
     let revision = try await plan.baseRevision()
     let lookup = try await TargetLookup(
       for: isPrefix ? KeyRange(prefix: new) : KeyRange(key: new), in: plan, foundAtPrompt: target)
     let changes = ChangeSet { take in
-      // The scan may continue at a later revision after a compaction, because each write checks its source key.
+      // `afterCompaction` lets the scan resume at a later revision. That is safe, as each write checks its source key.
       var scan = FilteredScan(
         isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), invocation.filter, on: invocation.etcd,
         at: pastRevision == 0 ? revision : pastRevision, afterCompaction: {})
@@ -146,7 +147,7 @@ private struct Transfer {
   private func existingTarget(_ name: Data, isIntoDirectory: Bool) async throws -> KeyValue? {
     // Ignore read errors, because a user may write a key without the right to read it.
     if let found = try? await invocation.etcd.pair(name).kv { return found }
-    guard !isIntoDirectory, !invocation.isGiven(Command.replacedRevision),
+    guard !isIntoDirectory, !invocation.isGiven(Command.ifRevision),
       (try? await invocation.etcd.isDirectoryEmpty(name)) == false
     else { return nil }
     throw ShellError(
@@ -162,7 +163,7 @@ private struct Transfer {
   private func refuseDotSegments() throws(ShellError) {
     let segments = destinationWord.bytes.split(separator: DirectoryPath.separator)
     guard segments.contains(where: { $0.elementsEqual(".".utf8) || $0.elementsEqual("..".utf8) }),
-      !invocation.isGiven(Command.replacedRevision)
+      !invocation.isGiven(Command.ifRevision)
     else { return }
     try invocation.refuseIfTyped(
       .badArguments(

@@ -27,8 +27,7 @@ extension Command {
     plainWrite: batchedDelete, options: DeleteOptions.self
   ) { options, invocation in
     let request = options.request(for: invocation)
-    // At the prompt, `del /app/` must not delete only a key of that name, and leave the directory.
-    if request.range.isSingleKey { try await invocation.refusePlaceholder() }
+    if request.range.isSingleKey { try await invocation.refuseIfBothKeyAndDirectory() }
     if options.isRangeImplied { try invocation.warnOfImpliedRange() }
 
     guard let response = try await invocation.delete(request) else { return }
@@ -53,7 +52,7 @@ extension Command {
 extension Invocation {
   /// - Returns: nil after a dry run.
   fileprivate func delete(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
-    var plan = Plan(invocation: self, isWide: !request.range.isSingleKey)
+    var plan = Plan(invocation: self, needsConfirmation: !request.range.isSingleKey)
     // A script's dry run lists the keys without a sign before them.
     if !personReadsResults { plan.show = { Differences(self).showKey(of: $0, after: "") } }
     guard filter.isEmpty else { return try await Removal(plan).run(request) }

@@ -31,7 +31,7 @@ extension Command {
     if printer.form == .table { request.keysOnly = false }
 
     // If the read fails midway, print the YAML that is still buffered, except after Ctrl-C.
-    defer { if !Task.isCancelled { printer.printYAML() } }
+    defer { if !Task.isCancelled { printer.flushYAML() } }
     let reader = RangeReader(invocation: invocation, isStreamed: options.isStreamed)
     let response = try await reader.read(request) { page in try await printer.add(page: page) }
 

@@ -63,7 +63,7 @@ struct GetOptions: CommandOptions {
       }
     request.sortOrder =
       switch order {
-      // The server returns keys in ascending order anyway, and doesn't have to sort them then.
+      // Don't ask for a sort by ascending key, because the server returns that order anyway.
       case .ascending: target == .key ? .none : .ascend
       case .descending: .descend
       case nil: .none

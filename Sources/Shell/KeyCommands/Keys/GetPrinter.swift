@@ -33,7 +33,7 @@ struct GetPrinter {
     let isSimple = invocation.format == .simple
     let printsKeysAndValues = isSimple && options.content != .keys && !options.printsValueOnly
 
-    // etcdctl has the count only in -w fields, as a part of the response. etch also reports it alone.
+    // Print the count alone in JSON or for a person. Otherwise it requires -w fields, as in etcdctl.
     let reportsInJSON = invocation.printsFields
     if options.content == .count, reportsInJSON || (isSimple && invocation.personReadsMessages) {
       form = .count
@@ -73,7 +73,7 @@ struct GetPrinter {
 
   /// Prints the response, or the end of one that came in pages.
   mutating func finish(with response: RangeResponse) async throws {
-    printYAML()
+    flushYAML()
     var rest = response
     if !heldBack.isEmpty { rest.kvs = heldBack }
     try await print(rest, isLast: true)
@@ -85,15 +85,15 @@ struct GetPrinter {
     let documents = try await ParallelMap.run(kvs) { kv, _ in
       YAMLForm.text(of: kv)
     } meanwhile: {
-      printYAML()
+      flushYAML()
     }
     unprintedYAML = documents
-    if !hasPrinted { printYAML() }
+    if !hasPrinted { flushYAML() }
     hasPrinted = true
   }
 
   /// Prints the rendered page that is still buffered.
-  mutating func printYAML() {
+  mutating func flushYAML() {
     let documents = exchange(&unprintedYAML, with: [])
     if !documents.isEmpty { invocation.console.write { for document in documents { $0 += document } } }
   }

@@ -14,7 +14,7 @@ extension Invocation {
   func put(
     _ request: PutRequest, when condition: WriteCondition?, leasedFor timeToLive: Duration?
   ) async throws -> WriteOutcome<PutResponse>? {
-    try await checkObjectStays(in: request)
+    try await warnIfKubernetesWouldDelete(in: request)
     let isDryRun = self[DryRun.flag]
     let isPlain = condition == nil && timeToLive == nil && !isDryRun
     // Test for the prompt here instead of in the callees, so that a script's puts avoid two async calls.

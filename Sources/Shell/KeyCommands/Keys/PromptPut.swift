@@ -60,7 +60,7 @@ struct PromptPut {
     guard !request.value.isEmpty, !result.isFull else {
       throw ShellError("the pipeline's output is \(result.isFull ? "too large" : "empty"), so nothing was written")
     }
-    // jq prints this for a field that doesn't exist.
+    // Reject `null`, because jq prints it for a field that doesn't exist.
     if request.value.trimmed.elementsEqual("null".utf8) {
       throw ShellError("the pipeline's output is null, so nothing was written", remedy: "check the field's name")
     }
@@ -104,12 +104,12 @@ struct PromptPut {
   // MARK: The result
 
   private func show(_ response: PutResponse, to request: PutRequest) async throws {
-    // A user who may only write doesn't get the previous value.
+    // Print the plain response for a write-only user, who doesn't get the previous value.
     if invocation.hasWrittenBlindly { return try await invocation.show(.put(response)) }
     let old = response.hasPrevKv ? response.prevKv : nil
     if options.printsPrevious {
       try await invocation.show(.put(response))
-    } else if invocation.showsChanges {
+    } else if invocation.showsDiffs {
       let new = KeyValue(request.key, request.ignoreValue ? old?.value ?? Data() : request.value)
       let report = if let old { lines(forChangeFrom: old, to: new) } else { [line(forCreated: new)] }
       for text in report { invocation.console.writeRaw(text + "\n") }

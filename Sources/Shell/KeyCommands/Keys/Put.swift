@@ -46,7 +46,7 @@ extension Command {
   private static func batchedPut(_ invocation: Invocation) async throws -> RequestOp? {
     if PutFlags.notInTransactions.contains(where: invocation.flags.isGiven) { return nil }
     let request = try await PutOptions(invocation).request(for: invocation)
-    try await invocation.checkObjectStays(in: request)
+    try await invocation.warnIfKubernetesWouldDelete(in: request)
     return .with { $0.requestPut = request }
   }
 }

@@ -31,7 +31,7 @@ struct Removal {
   func run(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
     if request.prevKv { throw ShellError.badArguments("--prev-kv cannot be combined with a pattern or --exclude") }
     let selected =
-      try await invocation.isPattern(at: 0) ? keys(matchingAt: 0, mayBeNone: true) : keys(in: request.range, at: 0)
+      try await invocation.isPattern(at: 0) ? keys(matchingAt: 0, allowsNoMatch: true) : keys(in: request.range, at: 0)
     guard let outcome = try await delete(selected) else { return nil }
     return .with {
       $0.header.revision = outcome.revision ?? 0
@@ -57,7 +57,7 @@ struct Removal {
   }
 
   /// The keys that a pattern argument selects. As in a Unix shell, matching directories are included only with -r.
-  private func keys(matchingAt index: Int, mayBeNone: Bool = false) async throws -> [Data] {
+  private func keys(matchingAt index: Int, allowsNoMatch: Bool = false) async throws -> [Data] {
     let word = invocation.words[index]
     let filter = invocation.filter(at: index)
     var found: [Data] = []
@@ -73,8 +73,9 @@ struct Removal {
       }
     }
     if found.isEmpty {
-      if let directory = skipped.first.first { throw Self.directoryError(directory, at: 0, word: word) }
-      guard mayBeNone else { throw invocation.noMatch(for: word) }
+      let sampledDirectories = skipped.first
+      if let directory = sampledDirectories.first { throw Self.directoryError(directory, at: 0, word: word) }
+      guard allowsNoMatch else { throw invocation.noMatch(for: word) }
       invocation.inform(invocation.session.describe(invocation.noMatch(for: word)))
     }
     if skipped.count > 0 {

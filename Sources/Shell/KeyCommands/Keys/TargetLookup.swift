@@ -23,7 +23,7 @@ enum TargetLookup {
     } else if isForNote, range.isSingleKey, invocation.isTypedAtPrompt {
       self = .known(foundAtPrompt)
     } else if isForNote, invocation.session.settings.writes.isHeldBack {
-      // With --atomic, a read would become a condition of the transaction.
+      // Skip the read, because with --atomic it would become a condition of the transaction.
       self = .unknown
     } else if isForNote, range.isSingleKey {
       self = .brief

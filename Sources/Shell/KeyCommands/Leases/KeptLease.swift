@@ -67,7 +67,7 @@ final class KeptLease: Sendable {
   func revoke() async {
     renewing.cancel()
     let revoking = Task { [etcd, id] in _ = try? await etcd.leaseRevoke(.with { $0.id = id }) }
-    // Reporting a lost lease must not wait for an unresponsive server.
+    // Don't wait if the lease may have expired, because an unresponsive server would delay the report of the loss.
     guard .now < certainEnd else { return }
     await revoking.value
     await renewing.value

@@ -81,7 +81,7 @@ struct Contender: Sendable {
       try await lease.waitForLoss()
       return "the session's lease could not be renewed in time"
     } or: {
-      // Outages of this watch are not reported, because the other task detects a lease that can't be renewed.
+      // Forward only reports of a rewound history. Drop outages, which the other task detects through the lease.
       let observer = Observer<WatchReport> { [show = WatchStream.observer] report in
         if case .historyWentBack = report { show?(report) }
       }
@@ -166,14 +166,14 @@ struct Contender: Sendable {
     let session = invocation.session
     let name = program[0].escapingControls
     let stopsAtLoss = session.mode != .oneShot || session.settings.isStrict || session.settings.treatsWarningsAsErrors
-    let isRenewed = Atomic(true)
-    let owner = session.programOwner { isRenewed.load(ordering: .relaxed) }
+    let isStillHeld = Atomic(true)
+    let owner = session.programOwner { isStillHeld.load(ordering: .relaxed) }
     let policy: ChildProcess.StopPolicy = stopsAtLoss ? .standard : .withoutDeadline
     let programTask = Task { try await runChildProcess(program, holding: lock, policy: policy, for: owner) }
     // This task isn't cancelled with the caller, because the lock may be lost while the program shuts down.
     let lossMonitor = Task {
       guard (try? await waitForLoss(of: lock.key, on: lease)) != nil else { return false }
-      isRenewed.store(false, ordering: .relaxed)
+      isStillHeld.store(false, ordering: .relaxed)
       if stopsAtLoss {
         // Report the loss now, since the program may be slow to exit.
         if session.mode == .prompt { session.console.writeErrorLine("stopping \(name), because the lock was lost") }

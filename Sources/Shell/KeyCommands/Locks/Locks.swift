@@ -21,8 +21,8 @@ extension Command {
     let etcd = invocation.etcd
     let names: Set<Data>
     let argument = Data(invocation.words.first?.bytes ?? [])
-    let namesOneLock = !invocation.words.isEmpty && argument.last != DirectoryPath.separator
-    if namesOneLock {
+    let isLockName = !invocation.words.isEmpty && argument.last != DirectoryPath.separator
+    if isLockName {
       let keys = invocation.personTypesAndReads ? try await etcd.contenders(in: argument) : []
       let locksAtOrBelow = keys.compactMap { lockName(of: $0.key, on: $0.lease) }
       names = locksAtOrBelow.isEmpty ? [argument] : Set(locksAtOrBelow)

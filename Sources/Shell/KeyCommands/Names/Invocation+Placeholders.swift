@@ -9,7 +9,7 @@ extension Invocation {
   /// a placeholder key `/routes/` beside `/routes/1`, and a write must not silently apply to that key alone.
   ///
   /// - Parameter revisions: the revisions that the command reads; 0 is the newest.
-  func refusePlaceholder(inArgument index: Int = 0, at revisions: [Int64] = [0]) async throws {
+  func refuseIfBothKeyAndDirectory(inArgument index: Int = 0, at revisions: [Int64] = [0]) async throws {
     let word = words[index]
     guard word.endsBare, word.bytes.last == DirectoryPath.separator, session.isTypedAtPrompt, session.expandsPatterns,
       !isPattern(at: index), !command.flags.contains(where: { $0.role == .scope && isGiven($0) })

@@ -49,12 +49,12 @@ extension Invocation {
       error.message = "\(quoted(DirectoryPath.prefix(of: key))) is empty"
       error.plainMessage = error.message
     }
-    if let hint = await similarKey(to: key) {
+    if let hint = await similarNameHint(for: key) {
       error.message += "; \(hint.matchableText)"
       error.plainMessage? += "; \(hint.text)"
       error.remedy = hint.advice.remedy
       error.commands = hint.commands
-    } else if !isDirectory, let other = await misspelledKey(for: key) {
+    } else if !isDirectory, let other = await similarlySpelledKey(for: key) {
       error.plainMessage? += "; did you mean \(quoted(other))?"
     } else if isTypedAtPrompt, String(decoding: key, as: UTF8.self).contains(/\{[^{}]*,[^{}]*\}/) {
       error.remedy = "etch does not expand braces, so write out each name"
@@ -123,7 +123,7 @@ extension Invocation {
   }
 
   /// A key in the same directory whose name differs by a typing mistake.
-  private func misspelledKey(for key: Data) async -> Data? {
+  private func similarlySpelledKey(for key: Data) async -> Data? {
     let name = Data(key.reversed().prefix { $0 != DirectoryPath.separator }.reversed())
     // Skip short names, because any two of them look alike.
     guard personTypesAndReads, name.count >= 4 else { return nil }
@@ -140,8 +140,8 @@ extension Invocation {
     return NearMiss.best(for: String(decoding: name, as: UTF8.self), among: names).map { directory + $0.utf8 }
   }
 
-  /// Finds the directory of the same name, or a name that differs only in its first or last slash.
-  private func similarKey(to key: Data) async -> KeyHint? {
+  /// A hint about a literal wildcard, a directory of this name, or a name that differs in its first or last slash.
+  private func similarNameHint(for key: Data) async -> KeyHint? {
     if let hint = await wildcardHint(for: key) { return hint }
     let slash = DirectoryPath.separator
     let leadingSlashToggled = key.first == slash ? key.dropFirst() : Data([slash]) + key

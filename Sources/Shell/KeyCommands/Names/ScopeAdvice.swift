@@ -61,7 +61,7 @@ extension Invocation {
     return adviceToSelect(corrected, with: flags[Scope.directory] ? Scope.directory : Scope.prefix)
   }
 
-  /// The directory's new name in `cp` or `mv`, such as /web/app for `mv /app /web/`; nil if it is the last argument.
+  /// The directory's new name in `cp` or `mv`, such as /web/app for `mv /app /web/`; nil to keep the typed name.
   private func destination(of directory: Data) async -> Data? {
     let slash = DirectoryPath.separator
     guard command.parameters.last?.use == .receives, let destination = words.last?.data, destination.last == slash,

@@ -50,7 +50,7 @@ extension Command {
       }
     }
     if total.count == 0, !directory.isEmpty {
-      let file = try await invocation.file(directory)  // The argument may name a single key.
+      let file = try await invocation.requireKey(directory)  // The argument may name a single key.
       total = EntryUsage(name: file.key, count: 1)
       total.keyBytes = file.key.count
       total.valueBytes = file.value.count

@@ -81,7 +81,7 @@ extension Command {
         }
       }
     }
-    if isEmpty, !directory.isEmpty { listing.add(try await invocation.file(directory).key) }
+    if isEmpty, !directory.isEmpty { listing.add(try await invocation.requireKey(directory).key) }
   }
 }
 
@@ -91,8 +91,8 @@ extension Invocation {
     reportRow(["key": .key(key)]) { console.writeLine(shownKey(key, isKey: isKey)) }
   }
 
-  /// Returns the key with the directory's name, which etcdctl v2 listed as well. Throws if it doesn't exist.
-  func file(_ directory: Data) async throws -> KeyValue {
+  /// Reads a directory argument as a single key, as `ls` did in etcdctl v2. Throws if that key doesn't exist.
+  func requireKey(_ directory: Data) async throws -> KeyValue {
     var found: (kv: KeyValue?, revision: Int64)
     do throws(EtcdError) {
       found = try await etcd.pair(directory, at: viewpoint.revision)

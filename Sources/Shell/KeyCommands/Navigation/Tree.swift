@@ -46,8 +46,8 @@ extension Command {
       }
     }
     if isEmpty, directory.isEmpty { invocation.hintAtEmptyResult("no keys found") }
-    // A name without keys below it may be a single key. If not, `file` throws.
-    if isEmpty, !directory.isEmpty { invocation.reportRow(key: try await invocation.file(directory).key) }
+    // A name without keys below it may be a single key.
+    if isEmpty, !directory.isEmpty { invocation.reportRow(key: try await invocation.requireKey(directory).key) }
   }
 }
 

@@ -14,7 +14,7 @@ extension Command {
   fileprivate static let source = Flag.file(
     "with", "compare with a file, a local directory, a backup or another cluster (context:NAME)"
   ).withLiteralKeys
-  static let setsStatus = Flag.bool("exit-code", "exit with status 4 if there are differences")
+  static let exitCodeFlag = Flag.bool("exit-code", "exit with status 4 if there are differences")
 
   package static let diff = Command(
     "diff", group: .revisions, summary: "Compares keys across revisions or against a backup",
@@ -22,7 +22,7 @@ extension Command {
       Parameter("key", .pastKey, .reads, optional: true), Parameter("from", .revision, .readsOne, optional: true),
       Parameter("to", .revision, .readsOne, optional: true),
     ],
-    flags: Flag.list(Scope.prefix, keysOnly, setsStatus, source) + KeyFileFlags.ofDiff
+    flags: Flag.list(Scope.prefix, keysOnly, exitCodeFlag, source) + KeyFileFlags.diffFlags
       + Flag.list(Flag.revision("rev", "the revision to compare from; -3 means three revisions ago")),
     details: """
       With only a key, shows the key's most recent change. Lines that begin with - are from the old version, and lines
@@ -58,7 +58,7 @@ extension Command {
     let isDifferent: Bool
     do {
       isDifferent = try await showDifferences(options, invocation)
-    } catch var error as ShellError where invocation[setsStatus] && error.status == ExitStatus.conditionFailed {
+    } catch var error as ShellError where invocation[exitCodeFlag] && error.status == ExitStatus.conditionFailed {
       // With --exit-code, status 4 means "there are differences", so a missing key needs another status.
       error.status = ExitStatus.error
       throw error
@@ -68,7 +68,7 @@ extension Command {
     if !isDifferent {
       invocation.hintAtEmptyResult(isOneSided ? "an import would change nothing" : "no differences found")
     }
-    if isDifferent, invocation[setsStatus] {
+    if isDifferent, invocation[exitCodeFlag] {
       throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "there are differences")
     }
   }
@@ -96,7 +96,7 @@ extension Comparer {
       throw ShellError.badArguments("a pattern can only be compared at two revisions", at: invocation.words[1])
     }
     if old.key != new.key, invocation.session.expandsPatterns {
-      try await checkPrefixes(old, new)
+      try await reportIfOnePrefixIsEmpty(old, new)
       return try await showDifferences(betweenPrefixes: old, new, keysOnly: keysOnly)
     }
     guard old.key == new.key else {
@@ -165,7 +165,7 @@ private struct DiffOptions: CommandOptions {
       throw ShellError.badArguments(
         "diff needs a key, or --with", remedy: "use the form `diff KEY` or `diff --with SOURCE`")
     }
-    for flag in Flag.list(KeyFileFlags.strip, KeyFileFlags.prunes, DeletionLimit.flag) + KeyFileFlags.ofMaps
+    for flag in Flag.list(KeyFileFlags.strip, KeyFileFlags.prunes, DeletionLimit.flag) + KeyFileFlags.mapFlags
     where arguments.isGiven(flag) {
       throw ShellError.badArguments("--\(flag.name) needs --with", at: arguments.word(of: flag))
     }
@@ -179,7 +179,7 @@ struct Comparer {
   typealias Side = (key: Data, revision: Int64)
 
   /// Says if one of two prefixes has no keys, which makes all keys of the other look like differences.
-  func checkPrefixes(_ old: Side, _ new: Side) async throws {
+  func reportIfOnePrefixIsEmpty(_ old: Side, _ new: Side) async throws {
     let responses = try await invocation.etcd.ranges(
       [old, new].map { side in RangeRequest(KeyRange(prefix: side.key), at: side.revision) { $0.countOnly = true } })
     guard responses.count(where: { $0.count == 0 }) == 1 else { return }

@@ -35,13 +35,13 @@ extension Command {
     let printer = await HistoryPrinter(invocation, of: range)
     var recentEntries: [(entry: KeyHistory.Entry, old: KeyValue?)] = []
     var latestPairs: KeyMap<KeyValue> = [:]
-    let showsChanges = invocation.showsChanges
+    let showsDiffs = invocation.showsDiffs
     let filter = invocation.filter
     let extent = try await history.read { entry in
       guard filter.contains(entry.kv.key) else { return }
       isHistoryEmpty = false
       var old: KeyValue?
-      if showsChanges {
+      if showsDiffs {
         let current = entry.type == .put ? entry.kv : nil
         old = exchange(&latestPairs[entry.kv.key], with: current)
       }
@@ -110,7 +110,7 @@ private struct HistoryPrinter {
         // A compacted history begins with the key's state at the compaction. Don't present that entry as a write.
         let predatesCompaction = entry.revision != entry.kv.modRevision
         if predatesCompaction { head = "\(label) unchanged since revision \(entry.kv.modRevision)" }
-        if invocation.showsChanges {
+        if invocation.showsDiffs {
           var change = KeyChange(key: entry.kv.key, old: old, new: entry.type == .put ? entry.kv : nil)
           // Clear the version, so that a state from before the compaction isn't described as a new key.
           if predatesCompaction { change.new?.version = 0 }

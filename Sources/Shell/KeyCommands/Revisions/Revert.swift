@@ -35,12 +35,12 @@ extension Command {
     let isPrefix = invocation.selectsMany
     if requestedRevision == 0 || (requestedRevision == nil && isPrefix) { throw invocation.missingRevision() }
     let now = try await invocation.etcd.currentRevision()
-    // Check for a directory's name first, since looking up the previous value could fail with a less helpful error.
-    if requestedRevision == nil { try await invocation.refusePlaceholder() }
+    // Check once before looking up the revision, because the lookup could fail with a less helpful error.
+    if requestedRevision == nil { try await invocation.refuseIfBothKeyAndDirectory() }
     let revision =
       if let requestedRevision { requestedRevision } else { try await invocation.revisionToRecover(key, at: now) }
-    try await invocation.refusePlaceholder(at: [now, revision])
-    let plan = Plan(invocation: invocation, isWide: isPrefix) {
+    try await invocation.refuseIfBothKeyAndDirectory(at: [now, revision])
+    let plan = Plan(invocation: invocation, needsConfirmation: isPrefix) {
       Differences(invocation).show($0, between: (now, revision))
     }
     let changes = ChangeSet { take in

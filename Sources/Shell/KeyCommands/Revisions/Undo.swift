@@ -101,7 +101,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
     invocation.console.writeErrorLine("skipping `\(command)`, which changed no keys and cannot be undone")
   }
   if plan.isDryRun { return try await plan.showDryRun(of: changes) }
-  // Every key is checked before the first is written.
+  // Survey the changes even if no question is asked, so that every key is checked before the first is written.
   var firstChanges: [KeyChange] = []
   let survey = try await plan.survey(changes) {
     if firstChanges.count < ChangeSet.Sample.size { firstChanges += $0.changes }
@@ -153,7 +153,7 @@ extension ShellError {
 
   fileprivate init(_ refusal: Reversal.Refusal, of invocation: Invocation) {
     let name = invocation.quoted(refusal.key)
-    let message =
+    let scriptMessage =  // Scripts may match this wording. A terminal gets `reason` instead.
       switch refusal.reason {
       case .changed: "\(name) has been written again since"
       case .deleted: "\(name) has been deleted since"
@@ -168,7 +168,7 @@ extension ShellError {
       case .leaseEnded: "the lease of \(name) no longer exists, so the restored key would never expire"
       }
     self.init(
-      message, plainly: "cannot undo the last write: \(reason)",
+      scriptMessage, plainly: "cannot undo the last write: \(reason)",
       remedy: "use `undo --partial` to skip this key, or check its history first",
       run: [invocation.suggestion("log", keys: [refusal.key])])
   }

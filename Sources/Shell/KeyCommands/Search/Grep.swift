@@ -41,10 +41,10 @@ extension Command {
   ) { options, invocation in
     var search = options.search
     search.chooseTexts(for: invocation, printing: options.form)
-    invocation.informOfFormatBeforePath()
+    invocation.informOfAmbiguousDashW()
     var printer = GrepPrinter(options, invocation)
     var tally = GrepTally()
-    // -q stops at the first match, except with --exclude, where an exclusion of later keys would be reported as unused.
+    // Stop -q at the first match. With --exclude, read on, or an exclusion of later keys would be reported as unused.
     let stopsAtMatch = options.form == .nothing && !invocation.isGiven(Scope.exclusions)
 
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
@@ -56,7 +56,7 @@ extension Command {
         tally.add(result, of: kv.key)
         // Pass the whole pair, because a secret can't be recognised from a fragment such as -o prints.
         if options.form == .lines, !result.lines.isEmpty { invocation.willPrint([kv]) }
-        if !result.isUnknown { printer.add(result.lines, of: kv.key) }
+        if !result.isUnsearchable { printer.add(result.lines, of: kv.key) }
       }
       if stopsAtMatch, tally.hasMatch { return }
       page = try await pages.next(valueBytes: KeyScan.printedBytes) ?? []
@@ -81,8 +81,8 @@ private struct GrepTally {
   mutating func add(_ result: ValueSearch.Result, of key: Data) {
     hasKeys = true
     if !result.lines.isEmpty { hasMatch = true }
-    if result.isUnknown { encryptedCount += 1 }
-    if result.hasHiddenMatch { matchingOnlyAsStored.add(key) }
+    if result.isUnsearchable { encryptedCount += 1 }
+    if result.matchesOnlyAsStored { matchingOnlyAsStored.add(key) }
   }
 }
 
@@ -123,7 +123,7 @@ extension Invocation {
   }
 
   /// Points out that in `grep -w json /config`, -w selects the output format. In GNU grep, it matches whole words.
-  fileprivate func informOfFormatBeforePath() {
+  fileprivate func informOfAmbiguousDashW() {
     guard session.console.isErrorTerminal, words.count == 1, words[0].bytes.first == DirectoryPath.separator,
       !isGiven(GrepFlags.pattern), let format = word(of: GlobalFlags.format), !format.looksLikeFlag,
       (format.line, format.column) <= (words[0].line, words[0].column)

@@ -49,7 +49,7 @@ final class LinePattern {
       } catch {
         throw Self.invalid(word, cause: "\(error)")
       }
-      // A missing branch forces backtracking, which -o needs for `.*?`, since the automaton finds only longest matches.
+      // For -o with `.*?`, omit the branch to force backtracking, because the automaton finds only longest matches.
       if findsParts, tokens.hasLazyQuantifier { continue }
       if let branch = try? RegexTree(tokens, ignoresCase: ignoresCase) { branches.append(branch) }
     }

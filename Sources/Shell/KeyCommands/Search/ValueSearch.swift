@@ -9,9 +9,9 @@ struct ValueSearch {
   struct Result {
     var lines: [FoundLine] = []
     /// True if the value is encrypted, and so could not be searched.
-    var isUnknown = false
+    var isUnsearchable = false
     /// True if only an object's YAML was searched and didn't match, although its stored form does.
-    var hasHiddenMatch = false
+    var matchesOnlyAsStored = false
   }
 
   /// When JSON on one line is searched as `get` lays it out.
@@ -45,18 +45,18 @@ struct ValueSearch {
   /// A copy of the pattern for each thread.
   private var patterns: [LinePattern]
   /// A quick test that rules out Kubernetes objects without decoding them.
-  private let traces: StoredTraces?
+  private let objectPrefilter: StoredTraces?
   /// A quick test for JSON: its laid-out form can match only if the stored value contains one of these fragments.
-  private let jsonTraces: [[UInt8]]
+  private let jsonFragments: [[UInt8]]
 
   init(_ makePattern: () throws -> LinePattern) rethrows {
     let pattern = try makePattern()
     patterns = [pattern]
     // Backtracking can't be interrupted, so it gets only one core.
     while !pattern.backtracks, patterns.count < ParallelMap.threadCount { patterns.append(try makePattern()) }
-    traces = StoredTraces(ofAny: pattern.requiredTexts)
+    objectPrefilter = StoredTraces(ofAny: pattern.requiredTexts)
     // The layout adds spaces only around punctuation, so the longest piece between punctuation is stored unchanged.
-    jsonTraces = pattern.requiredTexts.map { text in
+    jsonFragments = pattern.requiredTexts.map { text in
       Array(text.split { " :,{}[]".utf8.contains($0) }.max { $0.count < $1.count } ?? [])
     }
   }
@@ -74,10 +74,10 @@ struct ValueSearch {
   private func result(for value: Data, matching pattern: LinePattern) -> Result {
     if maxCount == 0 { return Result() }
     let mayBeObject = decodes && KubernetesObject.mayBe(value)
-    if mayBeObject, !isInverted, let traces, !traces.appear(in: value) { return Result() }
+    if mayBeObject, !isInverted, let objectPrefilter, !objectPrefilter.appear(in: value) { return Result() }
     var storedMatches = pattern.lines(in: value)
-    // The result for an encrypted value is unknown, unless its plain-text header (the key's name) is selected.
-    if storedMatches.isEmpty || isInverted, EncryptedValue(value) != nil { return Result(isUnknown: true) }
+    // Give up on an encrypted value, unless its plain-text header, which names the encryption key, is selected.
+    if storedMatches.isEmpty || isInverted, EncryptedValue(value) != nil { return Result(isUnsearchable: true) }
     // Drop the empty lines of an object that isn't JSON: in protobuf, two newline bytes are a field's tag and length.
     if mayBeObject, value.first != UInt8(ascii: "{") { storedMatches.removeAll(where: \.isEmpty) }
     guard decodes, !isAnswered(by: storedMatches) else { return select(in: value, with: storedMatches, of: pattern) }
@@ -86,16 +86,16 @@ struct ValueSearch {
       let yamlMatches = pattern.lines(in: yaml)
       if selection == nil { return select(in: yaml, with: merged(storedMatches, yamlMatches, of: yaml), of: pattern) }
       var selected = select(in: yaml, with: yamlMatches, of: pattern)
-      selected.hasHiddenMatch = yamlMatches.isEmpty && !storedMatches.isEmpty
+      selected.matchesOnlyAsStored = yamlMatches.isEmpty && !storedMatches.isEmpty
       return selected
     }
     let fromLayout =
-      storedMatches.isEmpty ? matchOfLayout(of: value, by: pattern) : partsToShow(of: value, matching: pattern)
+      storedMatches.isEmpty ? resultFromLayout(of: value, by: pattern) : resultForDisplay(of: value, matching: pattern)
     return fromLayout ?? select(in: value, with: storedMatches, of: pattern)
   }
 
   /// The result for JSON that doesn't match as it is stored; nil unless the pattern asks for the layout and matches it.
-  private func matchOfLayout(of value: Data, by pattern: LinePattern) -> Result? {
+  private func resultFromLayout(of value: Data, by pattern: LinePattern) -> Result? {
     guard asksForLayout, layoutUse != .never, let (json, matches) = layout(of: value, matching: pattern) else {
       return nil
     }
@@ -104,7 +104,7 @@ struct ValueSearch {
   }
 
   /// The laid-out lines of long JSON that matches as it is stored; nil to print the stored line.
-  private func partsToShow(of value: Data, matching pattern: LinePattern) -> Result? {
+  private func resultForDisplay(of value: Data, matching pattern: LinePattern) -> Result? {
     // Keep the stored line for -v and -o, because the layout would change their results.
     let printsMatchingLines = !isInverted && selection?.isOnlyMatching != true
     guard layoutUse == .alsoForDisplay, printsMatchingLines, value.count > PrettyJSON.shortEnough,
@@ -130,7 +130,7 @@ struct ValueSearch {
 
   /// Lays out single-line JSON and searches it. Nil for any other value, or if no line matches.
   private func layout(of value: Data, matching pattern: LinePattern) -> (json: Data, matches: [Data])? {
-    let mayMatch = value.withUnsafeBytes { bytes in jsonTraces.contains { bytes.contains(text: $0) } }
+    let mayMatch = value.withUnsafeBytes { bytes in jsonFragments.contains { bytes.contains(text: $0) } }
     guard mayMatch, let json = PrettyJSON.layOut(value, longerThan: 0).map({ Data($0.utf8) }) else { return nil }
     let matches = pattern.lines(in: json)
     return matches.isEmpty ? nil : (json, matches)

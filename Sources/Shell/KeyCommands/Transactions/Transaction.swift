@@ -70,7 +70,7 @@ extension Command {
       }
       for words in line.success { request.success.append(try await reader.request(Array(words))) }
       for words in line.failure { request.failure.append(try await reader.request(Array(words))) }
-      return try await invocation.send(request, fails: line.fail != nil)
+      return try await invocation.send(request, throwsIfUnmet: line.fail != nil)
     }
     defer { invocation.session.transactionPart = nil }
     invocation.session.transactionPart = .comparisons
@@ -87,22 +87,22 @@ extension Command {
     }
     request.failure = lastPart.compactMap(\.self)
     if let failure = reader.failure { throw failure }
-    if document != nil { try await reader.refuseRest() }
-    try await invocation.send(request, fails: lastPart.contains(nil))
+    if document != nil { try await reader.refuseFourthPart() }
+    try await invocation.send(request, throwsIfUnmet: lastPart.contains(nil))
   }
 }
 
 extension Invocation {
-  /// Checks, sends and prints a transaction. If `fails` is true, a comparison that doesn't hold is an error.
-  fileprivate func send(_ request: TxnRequest, fails: Bool) async throws {
+  /// Checks, sends and prints a transaction. If `throwsIfUnmet` is true, a comparison that doesn't hold is an error.
+  fileprivate func send(_ request: TxnRequest, throwsIfUnmet: Bool) async throws {
     let deletesRange = (request.success + request.failure).contains { !$0.requestDeleteRange.rangeEnd.isEmpty }
-    let plan = Plan(invocation: self, isWide: deletesRange)
+    let plan = Plan(invocation: self, needsConfirmation: deletesRange)
     if request.mayWrite, !plan.isDryRun, let ban = WriteBan(for: self) {
       throw ban.refusal(of: command, session.mode)
     }
     let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : nil
     for put in (request.success + request.failure).map(\.requestPut) {
-      try await checkObjectStays(in: put)
+      try await warnIfKubernetesWouldDelete(in: put)
       if !plan.isPreviewed { try await confirmValue(of: put) }
     }
     let sent = try await plan.carryOut(request) {
@@ -110,7 +110,7 @@ extension Invocation {
     }
     guard let response = simulated ?? sent else { return }
     if simulated == nil { try await show(.txn(response)) }
-    guard fails, !response.succeeded else { return }
+    guard throwsIfUnmet, !response.succeeded else { return }
     // If the `else` requests wrote keys, look for the failed comparison at the revision before their writes.
     let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }
     let comparedRevision = response.header.revision - (hasWritten ? 1 : 0)
@@ -163,7 +163,7 @@ struct TransactionReader {
   }
 
   /// Throws if anything but comments follows the third part, because it would never run.
-  func refuseRest() async throws {
+  func refuseFourthPart() async throws {
     while let line = try await input.nextLine(prompt: "") {
       if line.trimmed.isEmpty || line.trimmed.first == UInt8(ascii: "#") { continue }
       throw ShellError(

@@ -21,7 +21,7 @@ struct TypedComparison {
   private(set) var sign = ""
   private(set) var value: [UInt8] = []
   /// A warning for the user if quotes or spaces that look like syntax were taken literally.
-  private(set) var doubt: String?
+  private(set) var ambiguityNote: String?
   private let words: ArraySlice<Word>
 
   init(_ words: ArraySlice<Word>) throws(ShellError) {
@@ -58,17 +58,17 @@ struct TypedComparison {
     let literal = try readKeyAndSign(Self.splitAtSign(text))
     value = literal.map(\.byte)
     if (literal.prefix(1) + literal.suffix(1)).contains(where: { $0 == Self.space }) {
-      doubt = "the extra spaces are part of the value that is compared"
+      ambiguityNote = "the extra spaces are part of the value that is compared"
     }
     if let quoted = try? readQuoted(literal), quoted.rest.isEmpty {
       if quoted.bytes.isEmpty {
         value = []
-        doubt = nil
+        ambiguityNote = nil
       } else {
-        doubt = "the quotes are part of the value that is compared"
+        ambiguityNote = "the quotes are part of the value that is compared"
       }
     }
-    if key.trimmed.count < key.count { doubt = "the spaces in the parentheses are part of the key" }
+    if key.trimmed.count < key.count { ambiguityNote = "the spaces in the parentheses are part of the key" }
   }
 
   private mutating func readAfterQuotedKey(_ text: Text, then others: ArraySlice<Text>) throws(ShellError) {
@@ -170,8 +170,8 @@ struct TypedComparison {
 extension Invocation {
   /// Shows a note if quotes or spaces were taken literally. It is no error, because a stored JSON string has quotes.
   func noteLiteralQuotes(in comparison: ArraySlice<Word>) {
-    guard comparison.count == 1, let doubt = try? TypedComparison(comparison).doubt else { return }
+    guard comparison.count == 1, let ambiguityNote = try? TypedComparison(comparison).ambiguityNote else { return }
     let remedy = #"for etcdctl's syntax, put the key in quotes, as in `value("KEY") = "VALUE"`"#
-    session.note(Warning(doubt, remedy: remedy, at: comparison.first, repetition: .once))
+    session.note(Warning(ambiguityNote, remedy: remedy, at: comparison.first, repetition: .once))
   }
 }

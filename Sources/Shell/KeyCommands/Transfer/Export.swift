@@ -63,7 +63,7 @@ extension Command {
     }, options: ExportOptions.self
   ) { options, invocation in
     do {
-      // A signal must not leave a partial export that looks complete.
+      // Catch signals, so that an interruption can't leave a partial export that looks complete.
       try await invocation.accountingForSignals { try await runExport(options, invocation) }
     } catch let error as DiskError {
       throw ShellError(error)

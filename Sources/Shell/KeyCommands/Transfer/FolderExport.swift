@@ -26,7 +26,7 @@ struct FolderExport {
     }
   }
 
-  /// Writes one file per key. With `--prune`, deletes `files.others`: the files within `prefix` that have no key.
+  /// Writes one file per key. With `--prune`, deletes the other files within `prefix`, which have no key.
   func run(_ keys: [KeyValue], within prefix: Data) async throws {
     try KeyFolder.checkNames(of: keys)
     if invocation[DryRun.flag] { return try preview(keys, within: prefix) }
@@ -91,9 +91,8 @@ struct FolderExport {
     try limit.check(files.sample, of: files.matching.count + files.others.count, noun: "file", for: invocation)
   }
 
-  /// The subdirectory that was probably meant if the destination is `./$DIR` with an unset variable. A trailing slash
-  /// alone is no proof, so most files must be due for deletion, and the subdirectory must have each matching key's
-  /// file.
+  /// Guesses the subdirectory that was meant by `./$DIR` with an unset variable. Returns nil unless the destination
+  /// ends in a slash, most files would be deleted, and a subdirectory has the same file names as those that are kept.
   private func intendedSubdirectory(among files: KeyFolder.Files) -> String? {
     guard destination.text.hasSuffix("/"), files.others.count > files.matching.count, let first = files.matching.first
     else { return nil }

@@ -39,7 +39,7 @@ struct Importer {
     layout = options.layout
     prunes = options.prunes
     limit = options.limit
-    // An empty --into may come from an unset variable. In scripts, `Guards` detects that, so they aren't checked here.
+    // Refuse an empty --into, because it may come from an unset variable. For scripts, `Guards` makes this check.
     let session = invocation.session
     let refusesEmptyTarget = session.isTypedAtPrompt || (session.settings.isStrict && session.mode == .oneShot)
     if refusesEmptyTarget, renaming.isNone, let word = invocation.word(of: KeyFileFlags.into) {
@@ -85,7 +85,7 @@ struct Importer {
           let targets = scope.targets(on: invocation.etcd, at: revision, isConfined: true)
           return try await prune(targets, to: &keys, take)
         }
-        var puts = Puts(on: invocation.etcd, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
+        var puts = PutPlanner(on: invocation.etcd, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
         // Don't pin the revision for a pipe, which may deliver a key long after its stored value has changed.
         var lookup = KeyLookup(on: invocation.etcd, at: revision, keepsRevision: !isPipe && !keys.isAscending)
         while true {
@@ -101,7 +101,7 @@ struct Importer {
           if group.isLast { break }
         }
         try checkComplete(keys)
-        if puts.released.count > 0 { try invocation.warn(puts.released.detachmentNote) }
+        if puts.detachedKeys.count > 0 { try invocation.warn(puts.detachedKeys.detachmentNote) }
       }
     }
     return invocation.checkingExclusions(of: changes, expectsNewNames: true)
@@ -119,8 +119,8 @@ struct Importer {
     }
   }
 
-  /// A transaction can write a key only once. Writing all first values, then all second values and so on needs the
-  /// fewest transactions, and keeps the history of each key.
+  /// Puts every key's first value first, then all second values, and so on. This order keeps each key's history and
+  /// needs the fewest transactions, because a transaction can write a key only once.
   private static func withRepetitionsLast(_ page: [KeyValue]) -> [KeyValue] {
     var counts = [Int: Int](minimumCapacity: page.count)
     let rounds = page.map { kv in
@@ -217,7 +217,7 @@ struct Importer {
     if let size = sizes.max(), size > Self.smallValueMax, let index = sizes.firstIndex(of: size) {
       changes.insert(changes.remove(at: index), at: 0)
     }
-    var puts = Puts(on: invocation.etcd, layout, isGuarded: true, hasDistinctKeys: true)
+    var puts = PutPlanner(on: invocation.etcd, layout, isGuarded: true, hasDistinctKeys: true)
     for _ in 0..<sameCount { try await take(ChangeSet.Step()) }  // An empty step counts as an unchanged key.
     for change in changes {
       try await take(try await puts.step(to: change.new!, replacing: change.old, leaseTTLs: keys.leaseTTLs))
@@ -229,7 +229,7 @@ struct Importer {
       try await take(step)
     }
     guard let refusal = refusal?.rewording({ "the import would be refused: \($0)" }) else { return }
-    guard invocation.flags[Command.setsStatus] else { throw refusal }
+    guard invocation.flags[Command.exitCodeFlag] else { throw refusal }
     try invocation.warn(refusal.plainMessage ?? refusal.message)
   }
 
@@ -245,7 +245,7 @@ struct Importer {
         visit(change, revision)
       }
       hasKeys = hasKeys || sameCount > 0
-      try warnOfNames(in: keys)
+      try reportRenamingProblems(in: keys)
       if keys.count == 0, hasKeys { try invocation.warn("\(sourceName) has none of the keys being compared") }
     }
     return hasKeys
@@ -261,7 +261,7 @@ struct Importer {
       || (stat(source.text, &status) == 0 && status.st_mode & S_IFMT == S_IFIFO)
   }
 
-  private func warnOfNames(in keys: ImportScope.ImportedKeys) throws(ShellError) {
+  private func reportRenamingProblems(in keys: ImportScope.ImportedKeys) throws(ShellError) {
     if keys.outside.count > 0 {
       invocation.note("keys outside \(Quoting.quoted(renaming.strip)) are skipped: \(keys.outside.listed)")
     }
@@ -287,7 +287,7 @@ struct Importer {
 
   /// Refuses, or warns of, a source that has given no keys, or none for one of the names.
   private func checkComplete(_ keys: ImportScope.ImportedKeys) throws(ShellError) {
-    try warnOfNames(in: keys)
+    try reportRenamingProblems(in: keys)
     if prunes, keys.content == .nothing, isPipe {
       throw ShellError(
         "nothing came from \(sourceName)", plainly: "no data was received from \(sourceName)",
@@ -329,7 +329,7 @@ struct Importer {
       } else {
         "\(sourceName) is empty"
       }
-    let needsKeys = prunes || isStripped || invocation.flags[Command.setsStatus]
+    let needsKeys = prunes || isStripped || invocation.flags[Command.exitCodeFlag]
     if keys.isExplicitlyEmpty, !needsKeys { return try invocation.warn(message) }
     let isErrorByDefault = isStripped || keys.content == .text || invocation.refusesIncomplete
     guard isErrorByDefault, !isAllowed else { return try invocation.warn(message) }
@@ -346,14 +346,14 @@ extension InputMeter {
 }
 
 /// Makes the steps that give stored keys the values and leases of a source.
-private struct Puts {
+private struct PutPlanner {
   private let layout: MapLayout
   private let isGuarded: Bool
   private var leases: LeaseCache
-  /// The fingerprint of each planned value, by that of its key. Nil if the source is known not to repeat keys.
+  /// Maps a key's hash to the hash of its planned value. Nil if the source is known not to repeat keys.
   private var planned: [Int: Int]?
   /// The stored keys that the import detaches from their leases.
-  private(set) var released = ChangeSet.Sample()
+  private(set) var detachedKeys = ChangeSet.Sample()
 
   init(on etcd: any Etcd, _ layout: MapLayout, isGuarded: Bool, hasDistinctKeys: Bool) {
     self.layout = layout
@@ -368,7 +368,7 @@ private struct Puts {
   {
     var kv = kv
     var step = ChangeSet.Step()
-    if kv.lease == 0, let stored, stored.lease != 0 { released.add(kv.key) }
+    if kv.lease == 0, let stored, stored.lease != 0 { detachedKeys.add(kv.key) }
     if kv.lease != 0, try await !leases.contains(kv.lease) {
       if let ttl = leaseTTLs[kv.lease] {
         step.lease = .with {

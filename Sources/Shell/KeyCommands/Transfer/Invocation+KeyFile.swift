@@ -34,19 +34,19 @@ enum KeyFileFlags {
     """)
   static let remedyForGap = "add --allow-incomplete to use the file anyway"
 
-  static let ofMaps = Flag.list(depth, spreadsLists)
+  static let mapFlags = Flag.list(depth, spreadsLists)
   static let all =
-    Flag.list(into, strip, Scope.exclusions, prunes, DeletionLimit.flag, format) + ofMaps
+    Flag.list(into, strip, Scope.exclusions, prunes, DeletionLimit.flag, format) + mapFlags
     + Flag.list(allowsEmpty, allowsIncomplete, GlobalFlags.salvage)
 
   /// The same flags, described for `diff`, which changes nothing.
-  static let ofDiff =
+  static let diffFlags =
     Flag.list(
       Flag.key("into", "compare the keys of the --with source as if they were imported under this directory"),
       Flag.key("strip", "remove this directory from the start of each key name in the --with source"),
       Flag.bool("prune", "also show the keys that `import --prune` would delete; nothing is deleted"),
       DeletionLimit.flag, format)
-    + ofMaps
+    + mapFlags
     + Flag.list(
       allowsEmpty,
       Flag.bool(
@@ -75,12 +75,12 @@ extension Arguments {
 extension Invocation {
   /// True if keys that are missing from the input are an error. A plain `diff` only shows them.
   var refusesIncomplete: Bool {
-    let isStrict = flags[Command.setsStatus] || (session.settings.isStrict && command.effects.contains(.writesKeys))
+    let isStrict = flags[Command.exitCodeFlag] || (session.settings.isStrict && command.effects.contains(.writesKeys))
     return flags[KeyFileFlags.prunes] || (isStrict && !flags[KeyFileFlags.allowsIncomplete])
   }
 
   /// The directory that the names in a map, table or folder are relative to. `--into` takes the place of `cd`.
-  var directoryOfNames: Data {
+  var baseDirectoryForNames: Data {
     let hasIntoWithoutStrip = !self[KeyFileFlags.into].isEmpty && self[KeyFileFlags.strip].isEmpty
     return hasIntoWithoutStrip ? Data() : Data(viewpoint.directory)
   }
@@ -106,7 +106,7 @@ extension Invocation {
       text.showNote = note
       text.showPossibleMistake = { message throws(ShellError) in try session.notePossibleMistake(Warning(message)) }
     }
-    var file = KeyFile(text, as: self[KeyFileFlags.format], layout: try mapLayout, in: directoryOfNames)
+    var file = KeyFile(text, as: self[KeyFileFlags.format], layout: try mapLayout, in: baseDirectoryForNames)
     file.isForPruning = self[KeyFileFlags.prunes]
     file.warnsOfRelativeNames = !session.isTypedAtPrompt && !isGiven(KeyFileFlags.strip)
     return file

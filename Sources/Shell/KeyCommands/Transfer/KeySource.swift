@@ -54,7 +54,7 @@ extension Invocation {
       etcd = try await copy(of: BackupSource(path, salvages: salvages, opened: file))
     }
     do {
-      try refuse(KeyFileFlags.ofMaps + Flag.list(KeyFileFlags.format), for: name)
+      try refuse(KeyFileFlags.mapFlags + Flag.list(KeyFileFlags.format), for: name)
       try await body(.store(ReadOnlyEtcd(etcd), name: path))
       await etcd.close()
     } catch {
@@ -71,8 +71,8 @@ extension Invocation {
 
   private func keys(in folder: KeyFolder, named name: Word) throws -> KeptKeys {
     let isOtherFormat = (self[KeyFileFlags.format] ?? .folder) != .folder
-    try refuse(KeyFileFlags.ofMaps + (isOtherFormat ? Flag.list(KeyFileFlags.format) : []), for: name)
-    return try folder.keys(in: directoryOfNames, warn: warn, note: note)
+    try refuse(KeyFileFlags.mapFlags + (isOtherFormat ? Flag.list(KeyFileFlags.format) : []), for: name)
+    return try folder.keys(in: baseDirectoryForNames, warn: warn, note: note)
   }
 
   private func refuse(_ flags: [Flag], for source: Word) throws(ShellError) {

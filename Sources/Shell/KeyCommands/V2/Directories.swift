@@ -17,8 +17,8 @@ extension Command {
   ) { invocation in
     let name = invocation.words[0]
     let directory = Data(name.bytes)
-    let (file, revision) = try await invocation.etcd.pair(directory, at: invocation.viewpoint.revision)
-    if file != nil { throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name) }
+    let (existingKey, revision) = try await invocation.etcd.pair(directory, at: invocation.viewpoint.revision)
+    if existingKey != nil { throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name) }
     if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name)
     }
@@ -41,13 +41,13 @@ extension Command {
   ) { invocation in
     let name = invocation.words[0]
     let directory = Data(name.bytes)
-    let (file, revision) = try await invocation.etcd.pair(directory, at: invocation.viewpoint.revision)
+    let (existingKey, revision) = try await invocation.etcd.pair(directory, at: invocation.viewpoint.revision)
     if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.directoryNotEmpty(directory).error(
         at: revision, word: name,
         remedy: "use `rm --recursive` to remove a directory and everything in it")
     }
-    if file != nil { throw V2Error.notADirectory(directory).error(at: revision, word: name) }
+    if existingKey != nil { throw V2Error.notADirectory(directory).error(at: revision, word: name) }
     invocation.session.declaredDirectories.remove(DirectoryPath.prefix(of: directory))
   }
 }

@@ -23,7 +23,7 @@ extension Command {
     options: SetOptions.self
   ) { options, invocation in
     let writer = V2Writer(invocation: invocation)
-    try writer.refuseSetting()
+    try writer.refuseSettingNameAsKey()
     writer.traceComparison(with: swapWithValue)
     try await writer.write(options.condition)
   }
@@ -65,7 +65,7 @@ extension Command {
     writer.traceComparison(with: withValue)
     // Refuse a name that is both a key and a directory, unless a condition shows that the key is meant.
     for index in invocation.words.indices where options.condition == nil {
-      try await invocation.refusePlaceholder(inArgument: index)
+      try await invocation.refuseIfBothKeyAndDirectory(inArgument: index)
     }
     if invocation.words.count > 1 || !invocation.filter.isEmpty {
       if options.condition == nil { return try await Removal(Plan(invocation: invocation)).run() }
@@ -119,7 +119,7 @@ private struct V2Writer {
   private var valueWord: Word { invocation.words[1] }
 
   /// Refuses a typed `set readonly on`, which would look like it changed the setting but would only write a key.
-  func refuseSetting() throws(ShellError) {
+  func refuseSettingNameAsKey() throws(ShellError) {
     for setting in Setting.all
     where keyWord.bytes == invocation.viewpoint.key(Array(setting.name.utf8))
       && setting.values.contains(valueWord.text)
@@ -159,7 +159,7 @@ private struct V2Writer {
     }
   }
 
-  /// The written or deleted value, which etcdctl v2 prints. Scripts rely on it, so only a secret variable's is masked.
+  /// The written or deleted value, as etcdctl v2 prints it. Scripts rely on it, so it is masked only if `isSecret`.
   private func echo(of value: Data, at key: Data, isSecret: Bool) -> CommandOutput {
     invocation.willPrint([KeyValue(key, value)])
     let isHidden = isSecret && !value.isEmpty && !invocation.showsSecrets && !invocation.console.isRedirected

@@ -24,14 +24,14 @@ extension Command {
     let count = Int(try invocation.count(changeCount))
     let range = try invocation.keyRange()
     let start = invocation[Revision.start]
-    let request = WatchCreateRequest(range, from: start) { $0.prevKv = invocation.showsChanges }
+    let request = WatchCreateRequest(range, from: start) { $0.prevKv = invocation.showsDiffs }
     let stream = invocation.filter.applied(to: try await invocation.etcd.watch(request))
     defer { stream.cancel() }
     guard let created = try await stream.responses.next() else { throw ShellError.watchEnded }
     let printer = EventPrinter(invocation, of: range, on: stream, created: created, showsAll: true)
     let name = invocation.words[0].shown
     let timeout = invocation.given(timeLimit)
-    // At the timeout, the watch must catch up before it ends. If it can't confirm that it has, reads check its events.
+    // At the timeout, let the watch catch up. If it can't confirm that it has, read the keys to find missed changes.
     let needsCheck = timeout != nil && stream.remote?.confirmsProgress == false
     let check = needsCheck ? MissedChangeCheck(range, invocation.filter, from: start, on: invocation.etcd) : nil
     let timer = timeout.map { timeout in

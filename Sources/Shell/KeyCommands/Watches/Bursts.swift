@@ -12,7 +12,7 @@ final class Bursts: Sendable {
   static let lengthMax = 30
 
   private struct State {
-    /// The last response of the burst, and the times of its first and last one.
+    /// The burst's latest response, and the times at which its first and latest responses arrived.
     var burst: (response: WatchResponse, start: ContinuousClock.Instant, end: ContinuousClock.Instant)?
     /// The end of the watch, to pass on after the burst.
     var outcome: Result<WatchResponse?, EtcdError>?

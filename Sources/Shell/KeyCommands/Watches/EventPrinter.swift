@@ -56,7 +56,7 @@ struct EventPrinter: Sendable {
     // etcd stores no times, so an event that arrives late is marked as replayed instead of getting the current time.
     let isLate = event.kv.modRevision <= (remote?.lastLateRevision ?? openingRevision)
     let prefix = invocation.jobLabel + (isLate ? "replayed " : "\(ClockTime.now) ")
-    if invocation.showsChanges, !invocation.flags[WatchFlags.previous] { return invocation.show(event, after: prefix) }
+    if invocation.showsDiffs, !invocation.flags[WatchFlags.previous] { return invocation.show(event, after: prefix) }
     try await invocation.show(.watch(.with { $0.events = [event] }, prefix: prefix))
     return 1
   }

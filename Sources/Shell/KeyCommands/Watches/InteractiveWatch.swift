@@ -54,7 +54,7 @@ struct InteractiveWatch {
       parsed.wordsBeforeDashes = parsed.wordsBeforeDashes.map { $0 + invocation.words.count }
     }
     let line = try await invocation.nested(parsed)
-    try line.refuseSettlingInteractively()
+    try line.rejectSettleFlagInInteractiveMode()
     let options = try WatchOptions(line)
     var watch = try await OpenWatch.start(options.request(for: line), options, line)
     watch.showsProgress = true

@@ -53,7 +53,7 @@ struct OpenWatch {
 
   /// Handles the responses until the task is cancelled or the watch fails.
   func follow() async throws {
-    // This also turns off the pager, which would hold back later events.
+    // Flush to turn off the pager, which would hold back later events.
     invocation.console.flush()
     defer { stream.cancel() }
     try await withTaskCancellationHandler {

@@ -43,12 +43,12 @@ extension Command {
   ) { mode, invocation in
     guard case .single(let options) = mode else { return try await InteractiveWatch(invocation: invocation).run() }
     let request = options.request(for: invocation)
-    let programLacksPrefix = !options.program.isEmpty && request.lacksPrefix
-    if programLacksPrefix { try invocation.warnOfMissingPrefix(in: request) }
+    let warnsOfMissingPrefix = !options.program.isEmpty && request.isDirectoryWithoutPrefixFlag
+    if warnsOfMissingPrefix { try invocation.warnOfMissingPrefix(in: request) }
 
     let watch = try await OpenWatch.start(request, options, invocation)
 
-    if !programLacksPrefix { await invocation.hintIfNoKeyIsWatched(by: request) }
+    if !warnsOfMissingPrefix { await invocation.hintIfNoKeyIsWatched(by: request) }
     await invocation.hintAtWildcard(in: request.key)
     let title =
       "watching \(invocation.subject(of: request)) from revision \(watch.startRevision)"
@@ -73,7 +73,7 @@ extension Command {
 
 extension WatchCreateRequest {
   /// True if a single key is watched, although its name looks like a directory.
-  fileprivate var lacksPrefix: Bool { rangeEnd.isEmpty && key.last == DirectoryPath.separator }
+  fileprivate var isDirectoryWithoutPrefixFlag: Bool { rangeEnd.isEmpty && key.last == DirectoryPath.separator }
 }
 
 extension Invocation {

@@ -11,7 +11,7 @@ enum WatchMode: CommandOptions {
 
   init(_ arguments: some Arguments) throws {
     if arguments[WatchFlags.interactive] {
-      try arguments.refuseSettlingInteractively()
+      try arguments.rejectSettleFlagInInteractiveMode()
       self = .interactive
     } else {
       self = .single(try WatchOptions(arguments))
@@ -52,7 +52,7 @@ struct WatchOptions {
     var request = WatchCreateRequest()
     request.range = invocation.keyRange(scope)
     request.startRevision = invocation[Revision.start]
-    request.prevKv = printsPrevious || invocation.showsChanges
+    request.prevKv = printsPrevious || invocation.showsDiffs
     request.progressNotify = showsProgress
     return request
   }
@@ -102,7 +102,7 @@ enum WatchFlags {
 }
 
 extension Arguments {
-  func refuseSettlingInteractively() throws(ShellError) {
+  func rejectSettleFlagInInteractiveMode() throws(ShellError) {
     guard let word = word(of: WatchFlags.settle) else { return }
     throw .badArguments("--settle and --interactive cannot be combined", at: word)
   }

@@ -12,7 +12,7 @@ package struct EditedFile {
   package static let editor = "${VISUAL:-${EDITOR:-vi}} \"$1\""
 
   package let path: String
-  private let hasNewline: Bool
+  private let originalEndsInNewline: Bool
   private let disk = PosixDisk()
   private static let newline = UInt8(ascii: "\n")
 
@@ -22,11 +22,11 @@ package struct EditedFile {
       .filter { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "." || $0 == "-") }
     let directory = environmentVariable("TMPDIR").flatMap { PeekedFile.isDirectory($0) ? $0 : nil } ?? "/tmp"
     path = "\(directory)/etch-\(String(UInt64.random(in: 0...UInt64.max), radix: 36))-\(name.suffix(64))"
-    hasNewline = value.last == Self.newline
+    originalEndsInNewline = value.last == Self.newline
     do throws(DiskError) {
       let file = try disk.open(path, .create)
       defer { file.close() }
-      let needsNewline = !value.isEmpty && !hasNewline
+      let needsNewline = !value.isEmpty && !originalEndsInNewline
       try file.write(Array(value) + (needsNewline ? [Self.newline] : []), at: 0)
     } catch {
       throw ShellError(error)
@@ -36,7 +36,7 @@ package struct EditedFile {
   package func read() throws(ShellError) -> Data {
     do throws(DiskError) {
       let bytes = try disk.read(path, limit: .standard)
-      let hasAddedNewline = !hasNewline && bytes.last == Self.newline
+      let hasAddedNewline = !originalEndsInNewline && bytes.last == Self.newline
       return Data(hasAddedNewline ? bytes.dropLast() : bytes[...])
     } catch {
       throw ShellError(error)

@@ -12,9 +12,9 @@ package struct ProtectedFiles: Sendable {
   package init(forCopyOf source: BackupSource) {
     guard let replay = source.replay else { return }
     if replay.hasBackup { replayedBackup = resolvedPath(source.path) }
-    // --replay also accepts `member` itself, or a WAL directory.
+    // Without a `member` subdirectory, use the path itself, because --replay also accepts a member or WAL directory.
     let member = PeekedFile.isDirectory("\(replay.directory)/member") ? "\(replay.directory)/member" : replay.directory
-    // The subdirectories may be symbolic links to other disks.
+    // Resolve the subdirectories separately, because they may be symbolic links to other disks.
     replayedDirectories = [member, "\(member)/wal", "\(member)/snap"].map(resolvedPath)
   }
 

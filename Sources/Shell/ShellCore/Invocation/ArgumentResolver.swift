@@ -53,7 +53,7 @@ struct ArgumentResolver: Sendable {
   func resolvingDirectories(in typed: Invocation) -> Invocation {
     var invocation = typed
     if turnsDirectoryIntoPrefix, invocation.flags[Scope.directory], let word = invocation.word(of: Scope.directory) {
-      for (index, parameter) in zip(invocation.keyIndices, typed.command.parameters)
+      for (index, parameter) in zip(invocation.ownArgumentIndices, typed.command.parameters)
       where (parameter.isKey || parameter.kind == .directory) && invocation.patterns[index] == nil {
         invocation.words[index].bytes = Array(DirectoryPath.prefix(of: invocation.words[index].data))
       }
@@ -67,9 +67,9 @@ struct ArgumentResolver: Sendable {
     let parameters = invocation.command.parameters
     var specified: (Int64, Word)?
     if let word = invocation.word(of: Revision.start) {
-      specified = (try await invocation.flaggedRevision(at: word), word)
+      specified = (try await invocation.revisionFromFlag(at: word), word)
     } else if let index = parameters.firstIndex(where: { $0.isKey || $0.kind == .directory }),
-      invocation.keyIndices.contains(index),
+      invocation.ownArgumentIndices.contains(index),
       case (let key, let revision?) = try await invocation.keyAtRevision(invocation.words[index], of: parameters[index])
     {
       specified = (revision, invocation.words[index])
@@ -83,7 +83,7 @@ struct ArgumentResolver: Sendable {
       invocation.words.remove(at: 1)
       return (try await invocation.revision(typed, at: word), word)
     }
-    guard second.isStart else { return specified }  // This parameter also accepts a key.
+    guard second.isStart else { return specified }  // If it is not a start revision, the word may be a key.
     if specified == nil { throw invocation.noRevision(word) }
     throw ShellError.badArguments(
       "\(invocation.command.name) takes only one revision, but two were specified", at: word)
@@ -92,12 +92,12 @@ struct ArgumentResolver: Sendable {
 
 extension Invocation {
   /// The indices of the command's own arguments, without those of a program after `--`.
-  var keyIndices: Range<Int> {
+  var ownArgumentIndices: Range<Int> {
     guard command.syntax == .programAfterDashes, let wordsBeforeDashes else { return words.indices }
     return 0..<wordsBeforeDashes
   }
 
-  fileprivate func flaggedRevision(at word: Word) async throws -> Int64 {
+  fileprivate func revisionFromFlag(at word: Word) async throws -> Int64 {
     let isExtended = session.conventions.extendsArguments
     func isAllowed(_ typed: TypedRevision) -> Bool { typed == .now ? isExtended : isTypedAtPrompt }
     if let typed = try flags.revision(of: Revision.start, isAllowed: isAllowed) {
@@ -120,10 +120,10 @@ extension Invocation {
     let isFromVariable = word.valueParts.contains { $0.contains(atSignOffset) }
     let expectsRevision = parameter.kind == .pastKey || parameter.kind == .revision
     if !expectsRevision {
-      // A person may paste the `KEY@REVISION` that `log` prints. In a script, `user@2` is just a key.
+      // Accept `KEY@REVISION` from a person, who may have copied it from `log`. In a script, `user@2` is just a key.
       let acceptsRevisionSuffix =
         session.expandsPatterns || (personReadsResults && command.effects.subtracting(.readsKeys).isEmpty)
-      guard acceptsRevisionSuffix, !session.settings.isEtcdctlLine, !isFromVariable, !namesRange else {
+      guard acceptsRevisionSuffix, !session.settings.isEtcdctlLine, !isFromVariable, !specifiesKeyRange else {
         return (word.data, nil)
       }
       if await exists(word.data, as: parameter, at: viewpoint.revision) == true {
@@ -171,8 +171,8 @@ extension Invocation {
   }
 
   /// True if the first key is the start of a range, and so need not exist.
-  var namesRange: Bool {
-    let keys = command.parameters.prefix(keyIndices.count).filter(\.isKey)
+  var specifiesKeyRange: Bool {
+    let keys = command.parameters.prefix(ownArgumentIndices.count).filter(\.isKey)
     let hasRangeEnd = keys.dropFirst().contains(where: \.isOptional)  // As in `get KEY [END]`.
     return command.flags.contains { $0.name == "from-key" && isGiven($0) } || hasRangeEnd
   }

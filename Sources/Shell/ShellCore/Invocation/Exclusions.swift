@@ -33,8 +33,7 @@ final class Exclusions: Sendable {
 
   fileprivate var unused: [[UInt8]] { unusedIndices.withLock { indices in indices.map { texts[$0] } } }
 
-  /// Keeps an exclusion from being reported twice.
-  fileprivate func forget(_ text: [UInt8]) {
+  fileprivate func markAsReported(_ text: [UInt8]) {
     unusedIndices.withLock { indices in indices.removeAll { texts[$0] == text } }
   }
 
@@ -91,7 +90,7 @@ extension Invocation {
       }
       for text in exclusions.unused {
         guard let (key, isMistake) = nearMatches[text] else { continue }
-        exclusions.forget(text)
+        exclusions.markAsReported(text)
         let message = Exclusions.message(for: text)
         let cause = "it does not protect \(Quoting.quoted(key))"
         if isMistake {
@@ -110,7 +109,7 @@ extension Invocation {
   func noteUnusedExclusions() throws(ShellError) {
     guard let exclusions, command.effects.isDisjoint(with: [.keepsRunning, .waits]) else { return }
     for text in exclusions.unused {
-      exclusions.forget(text)
+      exclusions.markAsReported(text)
       try session.notePossibleMistake(Warning(Exclusions.message(for: text)))
     }
   }

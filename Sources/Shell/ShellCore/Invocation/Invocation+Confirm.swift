@@ -12,12 +12,10 @@ extension Invocation {
 
   /// Returns if the user confirms, and immediately in a script or with `--yes`. Throws if the user declines, which also
   /// cancels any lines entered together with this one.
-  ///
-  /// - Parameter state: printed if the user declines.
-  package func confirm(_ question: Question, otherwise state: String = Question.declined) async throws {
+  package func confirm(_ question: Question, otherwise messageIfDeclined: String = Question.declined) async throws {
     if try await isConfirmed(question) { return }
-    console.writeErrorLine(state)
-    throw ExitAfterReport(status: ExitStatus.error, message: state)
+    console.writeErrorLine(messageIfDeclined)
+    throw ExitAfterReport(status: ExitStatus.error, message: messageIfDeclined)
   }
 
   /// Asks for confirmation if leaving the embedded node would lose its keys.
@@ -98,7 +96,7 @@ extension Session {
     }
     let counted = await CommandTimeout.$current.withValue(.seconds(1)) { try? await node.wholeCluster.range(request) }
     if counted?.count == 0 { return nil }
-    // The keys can't be counted without a running node, or without the permission to read them all.
+    // Omit the number if counting failed, as it does without a running node or the permission to read all keys.
     let keys = counted.map { keyCount(Int($0.count)) } ?? "keys"
     if node.isInMemory { return "The in-memory node and its \(keys) will be lost" }
     return "The node has lost its data directory, so its \(keys) may be lost"
@@ -110,7 +108,7 @@ extension Session.Node {
   fileprivate var hasLostDataDirectory: Bool {
     guard dataDirectory != nil else { return false }
     let lostCount = etcd.embeddedStorageFailures.count { $0.error.message == StorageFailure.lostDirectory }
-    let runningCount = lab?.members.count { $0.condition == .up || $0.condition == .paused } ?? 1  // A single node.
+    let runningCount = lab?.members.count { $0.condition == .up || $0.condition == .paused } ?? 1  // No lab: one node.
     return lostCount > 0 && lostCount >= runningCount
   }
 }

@@ -37,7 +37,7 @@ extension Invocation {
     if added.contains(where: { $0.role == .scope }) {
       dropped += Flag.list(Scope.prefix, Scope.directory, Confirmation.yes)
     } else if flags[Scope.directory] {
-      // The resolver has added --prefix, which can't be typed together with -r.
+      // Drop the --prefix that the resolver has added, because it can't be typed together with -r.
       dropped.append(Scope.prefix.flag)
     }
     let known = command.flags + command.promptFlags + session.table.commonFlags
@@ -66,16 +66,16 @@ extension Invocation {
 
   /// The arguments, with `--` where they need it. Nil if one of them can't be written out.
   private func operands(replacing replacements: [Int: Data]) -> [SuggestedCommand]? {
-    // The parser copies the value of a flag such as `grep -e` into the arguments, and it must not appear twice.
+    // Skip the first argument if the parser copied it from a flag such as `grep -e`, so that it doesn't appear twice.
     let isFirstInFlag = command.flags.contains { $0.role == .firstArgument && isGiven($0) }
     var operands: [SuggestedCommand] = []
     var needsDashes = false
     for index in words.indices.dropFirst(isFirstInFlag ? 1 : 0) {
       let word = replacements[index].map { Word(Array($0)) } ?? words[index]
       guard let operand = operand(word, at: index, isReplaced: replacements[index] != nil) else { return nil }
-      if index == keyIndices.upperBound {
+      if index == ownArgumentIndices.upperBound {
         operands.append("--")  // The program to run and its arguments begin here.
-      } else if keyIndices.contains(index), command.takesAsFlag(Word(word.bytes)) {
+      } else if ownArgumentIndices.contains(index), command.takesAsFlag(Word(word.bytes)) {
         needsDashes = true
       }
       operands.append(operand)
@@ -87,7 +87,7 @@ extension Invocation {
     let parameter = command.parameter(at: index)
     let isRevision = parameter.kind == .revision && typedRevision(word) != nil
     let isName = parameter.isKey || parameter.kind == .directory || parameter.kind == .revision
-    guard isName, !isRevision, keyIndices.contains(index) else {
+    guard isName, !isRevision, ownArgumentIndices.contains(index) else {
       return word.hasSecretVariable ? nil : "\(word.bytes)"
     }
     if isReplaced { return suggestedName(word.data) }

@@ -39,12 +39,12 @@ extension Invocation {
   }
 
   private func explained(compaction error: EtcdError) async -> EtcdError {
-    let namesRevision =
+    let specifiesRevision =
       viewpoint.revision != 0 || command.flags.contains { $0.name == "rev" && isGiven($0) }
       || zip(command.parameters, words).contains { parameter, word in
         [.revision, .integer].contains(parameter.kind) || word.splitAtRevision(withTimes: isTypedAtPrompt) != nil
       }
-    guard namesRevision else {
+    guard specifiesRevision else {
       return error.explained(
         cause: "the history was compacted while \(command.name) was reading it",
         remedy: command.effects.writes

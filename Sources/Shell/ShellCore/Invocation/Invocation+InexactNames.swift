@@ -19,12 +19,12 @@ extension Invocation {
 
   /// Call this after a read has found nothing. Throws ``Retry`` if the user probably meant a similar name.
   package func retryAfterMiss() async throws {
-    guard isFirstNameUnchecked, let corrected = try await readingInexactName(at: 0) else { return }
+    guard isFirstNameUnchecked, let corrected = try await correctingNameForRead(at: 0) else { return }
     throw Retry(invocation: corrected)
   }
 
   /// Overwrites the key if it exists, and otherwise checks its name for mistakes, in a single transaction. Does nothing
-  /// unless the parameter is ``Parameter/triedAsTyped``.
+  /// unless the check of the name is still pending.
   ///
   /// - Parameter request: nil to check only.
   /// - Returns: nil if the key has yet to be written.
@@ -66,7 +66,7 @@ extension Invocation {
   }
 
   /// Returns the same read with the name that the user must have meant; nil to read the name as it was typed.
-  func readingInexactName(at index: Int) async throws -> Invocation? {
+  func correctingNameForRead(at index: Int) async throws -> Invocation? {
     let parameter = command.parameter(at: index)
     let word = words[index]
     let selectsSeveral = isPattern(at: index) || flags[Scope.prefix] || flags[Scope.directory]
@@ -95,7 +95,7 @@ extension Invocation {
     inform("\(Quoting.name(words[index].bytes)) not found; using \(Quoting.name(corrected.words[index].bytes))")
     if isPattern(at: index) { corrected.usePattern(at: index) }
     // Check again, because the corrected name may be a directory.
-    return try await corrected.readingInexactName(at: index) ?? corrected
+    return try await corrected.correctingNameForRead(at: index) ?? corrected
   }
 
   private func readingDirectory(_ word: Word) -> Invocation? {

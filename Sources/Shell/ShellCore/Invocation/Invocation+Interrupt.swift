@@ -4,13 +4,13 @@ import ShellLanguage
 import ShellTerminal
 
 extension Invocation {
-  /// Appends `remains`, which describes the command's unfinished work, to the error's cause.
-  package func failure(_ error: any Error, leaving remains: String?) -> any Error {
-    guard let remains else { return error }
+  /// Appends a description of the command's unfinished work to the error's cause.
+  package func failure(_ error: any Error, leaving unfinishedWork: String?) -> any Error {
+    guard let unfinishedWork else { return error }
     // Also print it directly, because the prompt doesn't show the error of an interrupted command.
-    if Task.isCancelled, session.mode != .script { console.writeErrorLine("\n\(remains)") }
+    if Task.isCancelled, session.mode != .script { console.writeErrorLine("\n\(unfinishedWork)") }
     var failure = ShellError(any: error)
-    failure.cause = failure.cause.map { "\($0); \(remains)" } ?? remains
+    failure.cause = failure.cause.map { "\($0); \(unfinishedWork)" } ?? unfinishedWork
     return failure
   }
 
@@ -21,7 +21,7 @@ extension Invocation {
     // The prompt and scripts have their own signal handlers, which cancel the command.
     guard session.mode == .oneShot else { return try await body() }
     let canceller = TaskCanceller<Value, any Error>()
-    return try await session.endingAfter {
+    return try await session.deferringSignalExit {
       try await run(body, by: canceller)
     } onSignal: { _ in
       canceller.cancel()

@@ -148,11 +148,9 @@ extension Word {
 
 extension CommandTable.Parsed {
   /// The words, with keys and directories resolved from the session's directory.
-  ///
-  /// - Parameter withTimes: true if the line was typed at the prompt, where a time can stand for a revision.
-  package func words(from viewpoint: Viewpoint, withTimes: Bool) -> [Word] {
+  package func words(from viewpoint: Viewpoint, withTimes isAtPrompt: Bool) -> [Word] {
     if viewpoint.directory.isEmpty, !command.parameters.contains(where: { $0.kind == .directory }) { return words }
-    // Words after `--` may belong to a program that the command runs.
+    // Leave the words after `--` unchanged if they belong to a program that the command runs.
     let runsProgram = command.parameters.last.map { $0.kind == .text && $0.isRepeated } ?? false
     let end = runsProgram ? leadingWordCount : words.count
     return words.enumerated().map { index, word in
@@ -162,17 +160,17 @@ extension CommandTable.Parsed {
       if isTrailingDocument { return word }
       var word = word
       let kind = command.parameter(at: index).kind
-      let isRevision = kind == .revision && TypedRevision(word.bytes, withTimes: withTimes) != nil
+      let isRevision = kind == .revision && TypedRevision(word.bytes, withTimes: isAtPrompt) != nil
       guard [.key, .pastKey, .revision, .directory].contains(kind), !isRevision else { return word }
       // Split off the revision first, so that the `..` in `..@3` is resolved.
-      let mayHaveRevision = kind == .pastKey || kind == .revision || (withTimes && command.resolver.hasFlagsToResolve)
-      let split = mayHaveRevision ? word.splitAtRevision(withTimes: withTimes) : nil
+      let mayHaveRevision = kind == .pastKey || kind == .revision || (isAtPrompt && command.resolver.hasFlagsToResolve)
+      let split = mayHaveRevision ? word.splitAtRevision(withTimes: isAtPrompt) : nil
       let name = split?.key ?? word.bytes
       let isDirectory = kind == .directory && !flags[Scope.prefix]
       var resolved = isDirectory ? viewpoint.directory(name) : viewpoint.key(name)
       // At the prompt, `..` from /app/ returns to the top level instead of `/`, unless the user came through `/`.
       let goesUpToSlash = isDirectory && resolved == [DirectoryPath.separator] && name.starts(with: "..".utf8)
-      if withTimes, goesUpToSlash, !viewpoint.cameFromSlash { resolved = [] }
+      if isAtPrompt, goesUpToSlash, !viewpoint.cameFromSlash { resolved = [] }
       word.rewrite(to: resolved + word.bytes[name.count...])
       return word
     }

@@ -57,7 +57,7 @@ extension Invocation {
   }
 
   /// Reports a result that is not a sentence. JSON has the fields; all other formats call `printText`.
-  package func report(_ fields: @autoclosure () -> Record, look printText: () throws -> Void) rethrows {
+  package func report(_ fields: @autoclosure () -> Record, simply printText: () throws -> Void) rethrows {
     guard printsFields else { return try printText() }
     if let document { document.add(result: fields()) } else { console.write(fields().jsonLine) }
   }
@@ -67,7 +67,7 @@ extension Invocation {
     reportRow(fields() + ["text": .text(sentence)]) { console.writeLine(sentence) }
   }
 
-  package func reportRow(_ fields: @autoclosure () -> Record, look printText: () throws -> Void) rethrows {
+  package func reportRow(_ fields: @autoclosure () -> Record, simply printText: () throws -> Void) rethrows {
     guard printsFields else { return try printText() }
     if let document { document.add(row: fields().json) } else { console.write(fields().jsonLine) }
   }
@@ -113,7 +113,7 @@ extension Invocation {
 
   /// A key with its revision: `/app/port@812`.
   ///
-  /// - Parameter isKey: true if a final slash belongs to a single key, as it always does with a revision.
+  /// - Parameter isKey: true for one key, not a directory, even if it ends in a slash. A revision implies it.
   package func shownKey(_ key: Data, at revision: Int64? = nil, isKey: Bool = false) -> Data {
     let suffix = Array((revision.map { "@\($0)" } ?? "").utf8)
     guard personReadsResults, !isHex else { return written(key) + suffix }

@@ -40,11 +40,11 @@ extension Invocation {
   private var requestedRanges: [KeyRange] {
     var ranges: [KeyRange] = []
     for (index, parameter) in command.parameters.enumerated() {
-      let key = directory(at: index)
+      let key = directory(at: index)  // The argument, or the current directory if it was omitted.
       if parameter.kind == .directory {
         ranges.append(KeyRange(prefix: flags[Scope.prefix] ? key : DirectoryPath.prefix(of: key)))
       }
-      guard parameter.isKey, keyIndices.contains(index) else { continue }
+      guard parameter.isKey, ownArgumentIndices.contains(index) else { continue }
       if parameter.name == "range_end", let start = ranges.popLast() {
         ranges.append(KeyRange(key: start.key, end: key))
       } else if flags[Scope.prefix] || parameter.name == "prefix" {

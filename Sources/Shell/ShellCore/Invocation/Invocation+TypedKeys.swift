@@ -13,9 +13,9 @@ import ShellLanguage
 extension Invocation {
   /// - Parameter isNested: true in a transaction, which can't be sent a second time with another name.
   func resolvingTypedKeys(isNested: Bool) async throws -> Invocation {
-    if namesRange || command.flags.contains(where: { $0.makesKeysLiteral && isGiven($0) }) { return self }
+    if specifiesKeyRange || command.flags.contains(where: { $0.makesKeysLiteral && isGiven($0) }) { return self }
     var invocation = self
-    for index in keyIndices {
+    for index in ownArgumentIndices {
       let parameter = command.parameter(at: index)
       let isRevision = parameter.kind == .revision && TypedRevision(words[index].bytes, withTimes: true) != nil
       guard parameter.isKey || [.directory, .revision].contains(parameter.kind), !isRevision else { continue }
@@ -58,7 +58,7 @@ extension Invocation {
       if isTriedAsTyped {
         invocation.isFirstNameUnchecked = true
       } else if onlyReads {
-        invocation = try await invocation.readingInexactName(at: index) ?? invocation
+        invocation = try await invocation.correctingNameForRead(at: index) ?? invocation
       } else {
         try await invocation.checkWrittenName(at: index, for: use)
       }
@@ -161,8 +161,7 @@ extension Invocation {
         repetition: .once))
   }
 
-  /// True for a script's `watch /app/`, which at the prompt would watch the directory. With a program, `watch` has a
-  /// warning of its own.
+  /// True for a script's `watch /app/`, which watches only that key, although the prompt would watch the directory.
   package var waitsForLiteralDirectory: Bool {
     guard !command.effects.isDisjoint(with: Session.waitingEffects), words.count == 1 else { return false }
     let parameter = command.parameter(at: 0)
@@ -181,7 +180,7 @@ extension Invocation {
   }
 
   package func noMatch(for word: Word) -> ShellError {
-    // At the prompt, `informOfKey(namedLikePattern:as:)` has already given this advice.
+    // Advise quoting only in scripts, because at the prompt `informOfKey(namedLikePattern:as:)` has already done so.
     let mayBeName = !session.isTypedAtPrompt && word.hasActiveWildcard && word.bytes.contains(UInt8(ascii: "["))
     let remedy = mayBeName ? "if this is a key's name, quote it" : nil
     return ShellError("no keys match \(word.shown)", remedy: remedy, status: ExitStatus.conditionFailed, at: word)

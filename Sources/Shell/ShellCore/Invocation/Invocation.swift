@@ -34,7 +34,7 @@ package struct Invocation: Arguments, Sendable {
   /// True if the check for a mistyped first key is postponed until that key turns out to be missing.
   var isFirstNameUnchecked = false
   private let release = ServerRelease()
-  /// The pipe, file or view that gets the output, for a command that runs another one; nil if there is none.
+  /// The pipe, file or view that gets the output, if any. It is passed on to commands and programs that this one runs.
   package let divertedOutput: Console?
   /// The node in use. It refuses writes unless the command's effects and the session allow them.
   package let etcd: any Etcd
@@ -60,8 +60,8 @@ package struct Invocation: Arguments, Sendable {
     if parsed.flags.isEmpty { return }
     guard let index = parsed.words.firstIndex(where: { $0.origin == .hereDocument }) else { return }
     let fileFlags = parsed.flags.inOrder(command.flags.filter { $0.kind == .file })
-    let namesStandardInput = fileFlags.contains { Word($0.value.bytes).text == "-" }
-    if namesStandardInput {
+    let readsStandardInput = fileFlags.contains { Word($0.value.bytes).text == "-" }
+    if readsStandardInput {
       documentForFlag = parsed.words[index]
       words.remove(at: index)
     }
@@ -116,7 +116,7 @@ package struct Invocation: Arguments, Sendable {
     return write.commits.contains { $0.replaced == nil }
   }
 
-  package var serverRelease: MinorVersion { get async { await release.found(by: etcd) } }
+  package var serverRelease: MinorVersion { get async { await release.fetch(from: etcd) } }
 
   package var format: OutputFormat {
     if !flags.isEmpty, let format = given(GlobalFlags.format) { return format }

@@ -18,8 +18,7 @@ package struct Question: Sendable {
     self.facts = facts
   }
 
-  /// Set while a full-screen view runs a command, so that the view asks the question. A keystroke is easily made by
-  /// accident, so even a single-key write needs confirmation there.
+  /// Set while a full-screen view runs a command, so that the view asks the question instead of the prompt.
   @TaskLocal package static var askInView: Asker?
 
   /// Wraps the closure in a class, because optimised Swift 6.3 code crashes if a task-local is an async function.

@@ -6,7 +6,7 @@ final class ServerRelease: Sendable {
   private let known = Mutex<MinorVersion?>(nil)
 
   /// Returns 3.5 if the server doesn't answer.
-  func found(by etcd: any Etcd) async -> MinorVersion {
+  func fetch(from etcd: any Etcd) async -> MinorVersion {
     if let release = known.withLock({ $0 }) { return release }
     let status = try? await etcd.call(RPCs.status, StatusRequest())
     let release = status.flatMap { MinorVersion($0.version) } ?? .etcd35

@@ -56,10 +56,12 @@ package struct KubernetesClock {
     var high = newest
     while low < high {
       let middle = low + (high - low + 1) / 2
-      guard let candidate = await renewal(upTo: middle) else { return nil }
+      guard let candidate = await lastRenewal(asOfRevision: middle) else { return nil }
       if candidate.time <= time { low = middle } else { high = middle - 1 }
     }
-    guard let found = await renewal(upTo: low), found.time <= time, found.revision >= oldest else { return nil }
+    guard let found = await lastRenewal(asOfRevision: low), found.time <= time, found.revision >= oldest else {
+      return nil
+    }
     return found
   }
 
@@ -67,7 +69,7 @@ package struct KubernetesClock {
     "using revision \(revision), written at \(renewed) by the last Kubernetes lease renewal at or before \(time)"
   }
 
-  private func renewal(upTo revision: Int64) async -> (revision: Int64, time: ClockTime)? {
+  private func lastRenewal(asOfRevision revision: Int64) async -> (revision: Int64, time: ClockTime)? {
     guard let kv = try? await etcd.pairs(of: [key], at: revision)[key] else { return nil }
     return Self.time(in: kv).map { (kv.modRevision, $0) }
   }

@@ -47,5 +47,5 @@ extension Invocation {
 
 extension Session {
   /// True if this process runs under `etch -- PROGRAM`, and the parent has a single node instead of a cluster.
-  var isParentWithoutLab: Bool { usesNodeOfParent && environmentVariable(LabSocket.variable) == nil }
+  var parentHasSingleNode: Bool { usesNodeOfParent && environmentVariable(LabSocket.variable) == nil }
 }

@@ -36,7 +36,7 @@ extension Session {
     SystemLineRule { [weak self] words in
       guard let self else { return .text }
       // Fast path: `!` is text after a command that wraps no other, as in `put KEY !VALUE`.
-      if !hasAliases, table.soleCommands[words[0].bytes]?.syntax.takesCommand == false { return .text }
+      if !hasAliases, table.singleWordCommands[words[0].bytes]?.syntax.takesCommand == false { return .text }
       return table.meaningOfExclamationMark(after: words, settings, variables)
     }
   }

@@ -49,7 +49,7 @@ package struct Line: Sendable {
     let words = statement.words
     guard statement.tail == nil, !statement.isBackground, !words.isEmpty,
       words.indices.allSatisfy({ words[$0].isPlain }),
-      let writeCommand = table.soleCommands[words[0].bytes], writeCommand.syntax == .usual,
+      let writeCommand = table.singleWordCommands[words[0].bytes], writeCommand.syntax == .usual,
       writeCommand.plainWrite != nil
     else { return nil }
     let head = CommandTable.Head(parsed: .init(command: writeCommand), first: words[0], end: 1)
@@ -67,7 +67,7 @@ package struct Line: Sendable {
     (try? command.get()) == nil || warnings.contains { $0.refusal == .strictOrTyped }
   }
 
-  /// True if the line has this error whatever the values of its variables are.
+  /// True if the error doesn't depend on any variable's value: it comes from an unset variable or a syntax warning.
   package func isCertain(_ error: ShellError) -> Bool {
     isVariableMissing || warnings.contains { $0.problem == error }
   }

@@ -164,7 +164,7 @@ struct LineReader {
     var parameter = 0
     for position in arguments {
       if command.parameters[parameter].kind == .command { return position }
-      // The word's value decides whether an optional parameter was omitted.
+      // Expand the word first, because its value decides whether an optional parameter was omitted.
       try expandVariables(upTo: position + 1, for: command)
       parameter = command.parameterIndex(of: words[position], from: parameter)
       if command.parameters[parameter].kind == .command { return position }
@@ -301,7 +301,7 @@ struct LineReader {
     let sign = words[index]
     let rest = words[(index + 1)...]
     let kind = sign.sign!
-    // The file of a job is opened by etch, which doesn't expand what a system shell would.
+    // Allow a background job only a plain file name, because etch opens that file itself, without a system shell.
     let isPlainFile =
       rest.count == 1 && !rest.contains { $0.origin == .bare && $0.text.contains(where: "`(*?;|&".contains) }
     if statement.isBackground, kind == .pipe || kind == .read || !isPlainFile {
@@ -346,7 +346,7 @@ struct LineReader {
     if let tail = statement.tail, statement.words.count - tail.index == words.count - index {
       return String(decoding: tail.text, as: UTF8.self)
     }
-    // The tokenizer keeps the original text only after a statement's first operator, and an alias has only words.
+    // Rebuild the text from the words, because the original is not kept for an alias or a second operator.
     let rest = words[(index + 1)...]
     if let document = rest.first(where: { $0.origin == .hereDocument }) {
       throw .badArguments(

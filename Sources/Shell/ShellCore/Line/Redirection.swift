@@ -95,7 +95,7 @@ package final class Redirection: Sendable {
     if isWaiting { _ = sink.program }  // Start it now, because the first output may take long.
     let replacedFile = line.files(with: session.variables, onlyReplaced: true).last
     var spool: OutputSpool?
-    if let replacedFile, line.isOnlyFile, effects.onlyCopiesKeys {
+    if let replacedFile, line.isFileRedirection, effects.onlyCopiesKeys {
       spool = OutputSpool(replacing: replacedFile, errors: session.console)
       // No program runs while the output is spooled, so the command can show its progress on the terminal.
       session.console.takeTerminalBack()
@@ -112,20 +112,19 @@ package final class Redirection: Sendable {
     } onCancel: {
       command.cancel()
     }
-    let hasProgramExited = command.isCancelled && !Task.isCancelled
+    let hasProgramExited = command.isCancelled && !Task.isCancelled  // Then `onExit` has cancelled the command.
     console.flush()
     if result.hasCompleteOutput { try await spool?.send(to: sink.program) }
     if !sink.hasBegun { try result.get() }  // After a failure without output, don't start the program.
     await withTaskCancellationHandler {
       await sink.program.end()
     } onCancel: {
-      if session.conventions.survivesInterrupts || line.isOnlyFile { return }
+      if session.conventions.survivesInterrupts || line.isFileRedirection { return }
       // After a signal, a program such as gzip gets time to finish its output. After a lost lock, it must not continue.
       let isLockLost = session.script.haltReason.map { $0.status != ExitStatus.interrupted } ?? false
       sink.program.stop(after: isLockLost ? .zero : .seconds(3))
     }
-    // The program may have left the cursor in the middle of a row, where the prompt does not belong. A full row of
-    // spaces wraps to the next row only in that case.
+    // Make the prompt start on a fresh row. A full row of spaces wraps only if the program left the cursor mid-row.
     if session.mode == .prompt, session.console.isTerminal, output == nil, sign.sign == .pipe,
       let columns = Terminal.size?.columns
     {
@@ -144,7 +143,8 @@ package final class Redirection: Sendable {
 extension Effects {
   /// True for a write or a transaction. False for a program or script, which might create the output's directory.
   fileprivate var onlyChangesCluster: Bool {
-    (writes || contains([.runsLines, .readsKeys])) && !contains(.runsPrograms)
+    let isTransaction = contains([.runsLines, .readsKeys])
+    return (writes || isTransaction) && !contains(.runsPrograms)
   }
 
   /// True if the output is a copy of keys rather than a log or a verdict, and so is useless unless it is complete.

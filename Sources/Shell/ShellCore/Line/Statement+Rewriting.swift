@@ -40,7 +40,7 @@ extension Statement {
     if last.isKeyword(";") { return statement }
     var shortened = last.part(last.bytes.indices.dropLast())
     shortened.quotedSource?.removeLast()
-    // A word with quotes may now end inside them: the semicolon that remains of `'a;';` is literal.
+    // If the word has quotes, treat its new end as quoted, so that the semicolon left over from `'a;';` stays literal.
     shortened.endsBare = last.origin == .bare
     statement.words.append(shortened)
     return statement

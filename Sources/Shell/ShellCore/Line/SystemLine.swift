@@ -8,7 +8,7 @@ import ShellLanguage
 package struct SystemLine: Sendable {
   let text: String
   /// True if the line was generated for `> FILE` or `>> FILE`.
-  private(set) var isOnlyFile = false
+  private(set) var isFileRedirection = false
   private let outline: SystemLineOutline
 
   package init(_ text: String) {
@@ -20,7 +20,7 @@ package struct SystemLine: Sendable {
   init(_ sign: Statement.Tail.Operator, file text: String) {
     // `command -p` finds `cat` even if the script has set a variable named PATH.
     self.init("command -p cat \(sign.rawValue) \(text)")
-    isOnlyFile = true
+    isFileRedirection = true
   }
 
   /// The files that the line writes by `>` and `>>`.
@@ -52,9 +52,9 @@ package struct SystemLine: Sendable {
     }
   }
 
-  /// True if the line begins with a redirection that is certain to fail.
+  /// True if the line was generated for `> FILE` or `>> FILE`, and that file is known to be unwritable.
   func isFileUnwritable(with variables: Variables) -> Bool {
-    guard isOnlyFile, unknownName(in: variables) == nil else { return false }
+    guard isFileRedirection, unknownName(in: variables) == nil else { return false }
     let firstCommand = SystemLine(String(text.prefix { !"|;&".contains($0) }))
     // Give up on command substitutions and other expansions, because only the system shell knows their result.
     if firstCommand.text.contains(where: "`(".contains) { return false }
@@ -68,7 +68,7 @@ package struct SystemLine: Sendable {
   }
 
   /// False for a plain `> FILE`, but true for `> FILE && PROGRAM`.
-  var runsPrograms: Bool { !isOnlyFile || text.contains(where: "|;&(`".contains) }
+  var runsPrograms: Bool { !isFileRedirection || text.contains(where: "|;&(`".contains) }
 
   /// True if the whole line is one command or pipeline that ends in `&`.
   var isBackground: Bool { outline.isBackground }

@@ -77,7 +77,7 @@ package struct ProgramWarnings {
 }
 
 extension Warning {
-  /// A program that handles a signal may report success without having finished its work.
+  /// The warning for a program that exits after a signal, because it may report success with its work unfinished.
   package static func programWasInterrupted(status: Int32) -> Warning {
     Warning("a signal interrupted the program, which then exited with status \(status)")
   }

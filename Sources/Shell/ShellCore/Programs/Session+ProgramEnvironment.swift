@@ -11,8 +11,8 @@ func environmentVariable(_ name: String) -> String? { getenv(name).map { String(
 extension Session {
   private static let endpointsVariable = "ETCH_ENDPOINTS"
 
-  /// The environment variables that give programs an embedded node's client URLs. Only `-- PROGRAM` and `--stay` set
-  /// the ETCDCTL_ variables, because etcdctl rejects a variable together with its flag.
+  /// The environment variables that give programs an embedded node's client URLs. The ETCDCTL_ variables are set only
+  /// if the node is the programs' default (`-- PROGRAM`, `--stay`), as etcdctl rejects a flag whose variable is set.
   package var endpointVariables: [(String, String)] {
     let urls = node.urls
     if urls.isEmpty { return [] }

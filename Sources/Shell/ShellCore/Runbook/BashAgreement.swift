@@ -15,7 +15,7 @@ struct BashAgreement {
     let word: Word
     /// True for backticks, and for a variable that contains flags.
     var mayHideFlags = false
-    /// Set if Bash would not do what the author meant either.
+    /// How to correct the line. It is set if the line would not do what its author meant even in Bash.
     var remedy: String?
 
     fileprivate static func unquotedJSON(_ word: Word) -> Difference {
@@ -117,7 +117,7 @@ struct BashAgreement {
 
     let argumentIndex = parsed?.words.firstIndex { $0.hasPosition(of: word) }
     // etch expands `~/` only in the name of a file.
-    if let parsed, text.hasTildeExpansion, !parsed.namesFileInHome(word) { throw refuse("`~` in this place") }
+    if let parsed, text.hasTildeExpansion, !parsed.isFileInHomeDirectory(word) { throw refuse("`~` in this place") }
 
     if let parsed, let argumentIndex, parsed.command.parameter(at: argumentIndex).kind == .value,
       !text.variables.isEmpty, parsed.redirection?.input == nil, !text.unquoted.contains(where: Word.isWildcard)
@@ -152,7 +152,7 @@ struct BashAgreement {
       throw .flagInVariable(word)
     }
     var difference = splitting(of: word, text, into: value)
-    // Bash would drop the empty word and etcdctl would fail, whereas etch would overwrite the key with an empty value.
+    // Refuse an unquoted empty value: Bash would drop it and etcdctl would fail, but etch would overwrite the key.
     if var difference, value.bytes.isEmpty {
       difference.remedy = "give the variable a value, or put it in double quotes to store an empty one"
       throw difference
@@ -183,7 +183,7 @@ struct BashAgreement {
   private static func isBlank(_ byte: UInt8) -> Bool { " \t\n".utf8.contains(byte) }
 
   private func check(hereDocument word: Word, of parsed: CommandTable.Parsed?) throws(Difference) {
-    // etch passes a here-document as an argument. Unless it is the command's input, it could become a range's end.
+    // Refuse a here-document that is not the command's input, because etch could take it for the end of a key range.
     if var withoutDocument = parsed {
       let isLast = withoutDocument.words.popLast()?.hasPosition(of: word) == true
       guard isLast, withoutDocument.words.count >= withoutDocument.command.minimumWords,
@@ -202,7 +202,7 @@ struct BashAgreement {
     }
     let value = try expanded(word)
     guard parsed?.command.syntax == .requests else { return }
-    // etch splits the requests into words before it expands their variables, and Bash does that afterwards.
+    // etch splits the requests into words before expanding variables, but Bash expands first. Both orders must agree.
     func words(in text: [UInt8]) -> [Word] {
       text.split(separator: UInt8(ascii: "\n")).flatMap { (try? RequestLine(Array($0)).words()) ?? [] }
     }
@@ -262,7 +262,7 @@ extension CommandTable.Parsed {
       }
   }
 
-  fileprivate func namesFileInHome(_ word: Word) -> Bool {
+  fileprivate func isFileInHomeDirectory(_ word: Word) -> Bool {
     let arguments = words.indices.filter { command.parameter(at: $0).kind == .file }.map { words[$0] }
     let files = arguments + command.flags.filter { $0.kind == .file }.compactMap(flags.word)
     return (word.text + "/").hasPrefix("~/") && files.contains { $0.hasPosition(of: word) }

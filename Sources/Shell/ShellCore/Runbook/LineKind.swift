@@ -26,11 +26,11 @@ package indirect enum LineKind: Sendable {
       self = .client(pasted)
       return
     }
-    // Ignore clients in an etch command's pipeline, which the system shell runs. `echo` has none: its `|` is text.
-    let hasPipeline = table.beginsCommand(name) && table[name]?.syntax != .literal
-    if Self.callsClient(BashText(hasPipeline ? statement.commandWords : statement.words).unquoted, table) {
-      self = .compound
-    }
+    // Don't search an etch command's pipeline for clients, because the system shell runs that part anyway.
+    // A command with `.literal` syntax, such as `echo`, treats `|` as text, so its whole line is searched.
+    let supportsPipeline = table.beginsCommand(name) && table[name]?.syntax != .literal
+    let searchedWords = supportsPipeline ? statement.commandWords : statement.words
+    if Self.callsClient(BashText(searchedWords).unquoted, table) { self = .compound }
   }
 
   package var pasted: PastedCommand? { if case .client(let pasted) = self { pasted } else { nil } }

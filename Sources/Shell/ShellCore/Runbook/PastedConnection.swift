@@ -10,7 +10,7 @@ struct PastedConnection {
   private let session: Session
   private var requested = Connection()
   private var context: String?
-  /// The value of `--ssh`. A line without the flag was written for the session's SSH host.
+  /// The value of `--ssh`. If it is nil, the line is assumed to be for the session's SSH host.
   private var sshValue: String?
   /// The connection variables in the line's environment. Errors list them, since an earlier line may have set them.
   private var variableNames: [String] = []

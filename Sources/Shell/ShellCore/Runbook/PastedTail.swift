@@ -28,7 +28,7 @@ struct PastedTail {
   var unsupportedSyntax: String? {
     guard line.isComplete, let last = text.last, !"|&<>".contains(last) else { return "an unfinished command" }
     if line.expansions.contains(where: { $0.contains(/\$\{?(0|BASH_SOURCE)/) }) { return "the script's name" }
-    // Any other word, such as the flag in `del /a > log --prefix`, would be passed to `cat`.
+    // Allow only redirections here, because another word, as in `del /a > log --prefix`, would be passed to `cat`.
     let onlyRedirectionsUntilNextCommand = /(?:[\d&]?>[>&|]? ?(?:>\(.*\)|[^\s|&;<>()]++) ?)*(?:$|[|;]|&&)/
     guard text.prefixMatch(of: onlyRedirectionsUntilNextCommand) != nil else { return "an argument or input" }
     for (separator, words) in laterCommands where ["exit", "exec", "return"].contains(words[0]) {

@@ -5,7 +5,7 @@ import Vocabulary
 // A script may mix etch's own lines with those for a system shell.
 extension Runbook {
   /// etch's commands that Bash has too, as a builtin or a standard program, but with another meaning.
-  private static let differentCommands: Set = [
+  private static let conflictingCommands: Set = [
     "alias", "at", "cd", "cp", "diff", "du", "export", "find", "grep", "jobs", "kill", "ls", "mkdir", "mv", "pwd", "rm",
     "rmdir", "set", "source", "tree", "unalias", "watch",
   ]
@@ -82,7 +82,7 @@ extension Runbook {
       return withGeneralRemedy(error)
     }
     guard hasClientLines || looksLikeShellScript else { return nil }
-    if Self.differentCommands.contains(name) {
+    if Self.conflictingCommands.contains(name) {
       error.cause = error.cause ?? "this is etch's own `\(name)`, and not the system's"
       return error
     }
@@ -105,7 +105,7 @@ extension Runbook {
     } else if parsed.command.runsSystemLine {
       // Only `! COMMAND` with a space needs the note, because in Bash that negates the exit status.
       guard parsed.words.first?.text.hasPrefix(" ") == true else { return nil }
-    } else if !Self.differentCommands.contains(name) {
+    } else if !Self.conflictingCommands.contains(name) {
       return nil
     }
     return Warning(

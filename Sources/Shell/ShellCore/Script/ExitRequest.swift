@@ -4,12 +4,12 @@ import ShellLanguage
 package struct ExitRequest: Error {
   /// Nil to use the session's current status.
   package var status: Int32?
-  /// True if `exit` was given a status as its argument.
+  /// True if `status` is the argument of `exit`. False if it is nil, or is the script's status after a bare `exit`.
   package var isGiven: Bool
 
-  package init(status: Int32? = nil, isGiven: Bool? = nil) {
+  package init(status: Int32? = nil) {
     self.status = status
-    self.isGiven = isGiven ?? (status != nil)
+    isGiven = status != nil
   }
 }
 

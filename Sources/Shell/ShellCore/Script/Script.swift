@@ -42,7 +42,7 @@ package struct Script: Sendable {
       return await finish(after: reportingErrors(followUp), waitsForPrograms: false, toleratesOutage: true)
     }
     let task = session.script.canceller.start {
-      // Passing `executorPreference: nil` would still make each `await` take a lock.
+      // Omit `executorPreference` if there is no executor, because even passing nil makes each `await` take a lock.
       guard let executor = session.node.executor else { return Task(operation: body) }
       return Task(executorPreference: executor, operation: body)
     }

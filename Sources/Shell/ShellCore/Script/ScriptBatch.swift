@@ -24,7 +24,7 @@ struct ScriptBatch {
   var next: Statement? { lines.first?.line.statement }
 
   /// Prepares a line for batching. Returns nil if it must run on its own, which includes any error or warning.
-  func write(of line: Line, on output: Console?) async -> Write? {
+  func prepareWrite(for line: Line, on output: Console?) async -> Write? {
     let position = session.position
     let settings = position.settings
     let viewpoint = position.viewpoint
@@ -43,7 +43,7 @@ struct ScriptBatch {
       let guards = Guards(session, settings, viewpoint)
       try guards.checkForm(of: parsed, isKept: false)
       try invocation.checkFormat()
-      try guards.warnOfNode()
+      try guards.issuePendingNodeWarning()
       try await session.checkCluster(before: parsed, mayWrite: true, settings)
       return try await plainWrite(invocation).map { Write(line: line, invocation: invocation, operation: $0) }
     } catch {
@@ -61,8 +61,8 @@ struct ScriptBatch {
 
   /// Sends the next group of queued lines in one request.
   ///
-  /// - Parameter end: called for each sent line in order, with a function that prints its result or throws its error.
-  mutating func sendNext(_ end: (Line, _ conclude: () async throws -> Void) async -> Void) async {
+  /// - Parameter onResult: called for each sent line, with a function that prints its result or throws its error.
+  mutating func sendNext(_ onResult: (Line, _ printResult: () async throws -> Void) async -> Void) async {
     let etcd = session.jobs.fence(session.etcd) ?? session.etcd
     let (count, result) = await CommandTimeout.$current.withValue(session.node.commandTimeout) {
       await queue.sendNext(on: etcd)
@@ -73,7 +73,7 @@ struct ScriptBatch {
     case .success(let responses):
       for (write, response) in zip(sent, responses) {
         record(write, response)
-        await end(write.line) {
+        await onResult(write.line) {
           let isPut = if case .responsePut = response.response { true } else { false }
           try await write.invocation.show(
             isPut ? .put(response.responsePut) : .deleteRange(response.responseDeleteRange))
@@ -91,7 +91,7 @@ struct ScriptBatch {
           """
         error.cause = error.cause.map { "\($0); \(batchCause)" } ?? batchCause
       }
-      await end(first.line) { throw error }
+      await onResult(first.line) { throw error }
     }
   }
 

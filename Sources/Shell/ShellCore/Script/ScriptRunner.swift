@@ -115,14 +115,14 @@ package struct ScriptRunner {
     // Stop the script if the skipped command is `exit`, or if the next lines may be its input.
     let layers = (try? line.command.get().layers) ?? []
     let endsScript = layers.contains { $0.mayReadNextLines || $0.command.name == "exit" }
-    if endsScript { error.cause = Self.notRun }
+    if endsScript { error.cause = Self.restWasNotRun }
     end(statement, with: error, &outcome)
     if endsScript { outcome.isOver = true }
   }
 
   /// Adds the line to the batch. If the line has to run on its own, sends the batch instead and returns false.
   private func add(_ line: Line, to batch: inout ScriptBatch, _ outcome: inout Outcome) async -> Bool {
-    guard let write = await batch.write(of: line, on: output) else {
+    guard let write = await batch.prepareWrite(for: line, on: output) else {
       await send(&batch, &outcome)
       return false
     }
@@ -157,7 +157,7 @@ package struct ScriptRunner {
     } catch {
       await send(&batch, &outcome)
       outcome.skipsNextLine = false
-      let error = session.script.haltReason.map { $0.adding(cause: Self.notRun) } ?? ShellError(any: error)
+      let error = session.script.haltReason.map { $0.with(cause: Self.restWasNotRun) } ?? ShellError(any: error)
       if !outcome.isOver { end(Statement(words: [], line: error.line ?? reader.nextLineNumber), with: error, &outcome) }
     }
     return nil
@@ -165,11 +165,11 @@ package struct ScriptRunner {
 
   private func send(_ batch: inout ScriptBatch, _ outcome: inout Outcome) async {
     while !outcome.isOver, let next = batch.next, begin(next, &outcome) {
-      await batch.sendNext { line, conclude in
+      await batch.sendNext { line, printResult in
         let statement = line.statement
         echo(statement)
         do {
-          try await conclude()
+          try await printResult()
           end(statement, with: nil, &outcome)
         } catch {
           end(statement, with: explained(error), &outcome)
@@ -178,7 +178,7 @@ package struct ScriptRunner {
     }
   }
 
-  private static let notRun = "this line and the following lines were not run"
+  private static let restWasNotRun = "this line and the following lines were not run"
 
   /// Records the script's position, and reports failed jobs. Returns false if such a failure stops the script.
   private func begin(_ statement: Statement, _ outcome: inout Outcome) -> Bool {
@@ -187,7 +187,7 @@ package struct ScriptRunner {
       try session.jobs.check()
     } catch {
       guard continuesAfterError else {
-        end(statement, with: error.adding(cause: Self.notRun), &outcome)
+        end(statement, with: error.with(cause: Self.restWasNotRun), &outcome)
         return false
       }
       report(error, in: statement, &outcome)
@@ -220,9 +220,10 @@ package struct ScriptRunner {
         try await run(line, pasted: pasted)
       }
       end(statement, with: nil, &outcome)
-    } catch let request as ExitRequest {
+    } catch var request as ExitRequest {
       showFrame(of: statement, nil)
-      throw ExitRequest(status: request.status ?? outcome.status, isGiven: request.isGiven)
+      request.status = request.status ?? outcome.status
+      throw request
     } catch {
       if session.mode == .script, let parsed = try? line.command.get(), parsed.effects.contains(.connects) {
         session.script.nodeWarning = Warning(
@@ -248,9 +249,9 @@ package struct ScriptRunner {
       reason.commands = lineError.commands
     }
     if lineError.message == FencedEtcd.refusal.message {
-      return reason.adding(cause: lineError.cause ?? "the write on this line was rejected")
+      return reason.with(cause: lineError.cause ?? "the write on this line was rejected")
     }
-    return reason.adding(cause: lineError.cause ?? "this line had already started and may have taken effect")
+    return reason.with(cause: lineError.cause ?? "this line had already started and may have taken effect")
   }
 
   private func end(_ statement: Statement, with error: (any Error)?, _ outcome: inout Outcome) {
@@ -324,7 +325,7 @@ package struct ScriptRunner {
 }
 
 extension ShellError {
-  fileprivate func adding(cause: String) -> ShellError {
+  fileprivate func with(cause: String) -> ShellError {
     var error = self
     error.cause = cause
     return error

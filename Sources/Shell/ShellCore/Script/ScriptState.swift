@@ -26,7 +26,7 @@ package final class ScriptState: Sendable {
     var checkedEndpoints: [String] = []
     /// True until a write has compared the cluster in use with ``readOnlyClusters``.
     var mayBypassReadOnlyContext = false
-    /// True if other clients use the embedded node after the script.
+    /// True if the script seeds the embedded node with data, for other clients to use afterwards.
     var isSeed = false
     /// True while the script of `--stay` runs, which must not wait in a pager.
     var isBeforePrompt = false

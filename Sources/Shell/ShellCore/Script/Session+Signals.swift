@@ -22,11 +22,11 @@ extension Session {
 
   /// Runs a script so that a signal halts it, and ends the process only after `body` has cleaned up.
   package func haltingAtSignals(_ body: () async -> Int32) async -> Int32 {
-    await endingAfter(body) { [self] number in script.halt(because: .interrupted(by: number)) }
+    await deferringSignalExit(body) { [self] number in script.halt(because: .interrupted(by: number)) }
   }
 
   /// Runs `body`. A signal calls `stop`, and ends the process when `body` has returned or taken too long.
-  func endingAfter<Value, Failure: Error>(
+  func deferringSignalExit<Value, Failure: Error>(
     _ body: () async throws(Failure) -> Value, onSignal stop: @escaping @Sendable (Int32) -> Void
   ) async throws(Failure) -> Value {
     let received = Mutex<Int32?>(nil)

@@ -23,7 +23,7 @@ package struct SkippedSteps: Sendable {
 
   private mutating func recordEffects(of line: SystemLine, _ variables: Variables) {
     paths.formUnion(line.files(with: variables).map(resolvedPath))
-    hasPrograms = hasPrograms || !line.isOnlyFile
+    hasPrograms = hasPrograms || !line.isFileRedirection
   }
 
   package func writes(_ file: String) -> Bool { paths.contains(resolvedPath(file)) }

@@ -6,15 +6,15 @@ import ShellOutput
 // Tracks where values are copied, so that a secret stays hidden under its new key. A "mark" flags a key as secret. A
 // "link" points from a key to the keys that its value came from, which may turn out to be secret later.
 extension Invocation {
-  /// The most keys to link for values that aren't known to be secret, of which a script may copy millions.
+  /// Limits the links for values that aren't known to be secret, because a script may copy millions of them.
   private static let ordinaryLinksMax = 10_000
-  /// The most sources to link to a key that isn't known to be secret, because showing the key follows all of its links.
+  /// Limits the sources of a key that isn't known to be secret, because showing the key follows all of its links.
   private static let ordinarySourcesMax = 100
 
   /// Records that `value`, which was built from `variables`, is written to `key`.
   package func traceWrite(of value: Data, to key: Data, from variables: [TracedValue]) {
     traceComparison(of: key, with: value, from: variables)
-    // Link only the sources of variables with weak evidence. From `.name` upwards, the secret is already known.
+    // Link only variables with weak evidence, because one with at least `.name` evidence is already known to be secret.
     let sources = Set(variables.filter { $0.evidence < .name }.flatMap(\.sourceKeys))
     guard !sources.isEmpty else { return }
     let secrets = variables.filter(\.isSecret)
@@ -50,7 +50,7 @@ extension Invocation {
 
 /// Records the values that one command copies or moves from one key or prefix to another.
 package struct RenamingTrace {
-  /// The most keys to link individually. Beyond that, only the prefixes are linked, to bound memory and time.
+  /// How many keys are linked individually. Beyond that, only the prefixes are linked, to bound memory and time.
   private static let keysMax = 1000
 
   private let invocation: Invocation

@@ -40,7 +40,7 @@ extension SecretFinder {
       let line = String(decoding: valueItem.word.bytes[offset...], as: UTF8.self)
       return nested.holdsSecret(line) ? valueItem.secret(from: offset) : []
     }
-    // Some flags only sound secret: `--key` takes a file, and `--initial-cluster-token` a name.
+    // Exempt flags that only sound secret: `--key` takes a file, and `--initial-cluster-token` a name.
     let takesPassword =
       Self.isNear(lastNamePart, "password") || (Secrets.isSecretName(name.utf8) && lastNamePart != "auth")
     let isExempt = name.hasPrefix("no-") || name.hasSuffix("cluster-token") || name == GlobalFlags.showSecrets.flag.name
@@ -71,32 +71,32 @@ extension SecretFinder {
   // MARK: Accounts
 
   /// `joe:x`, and also `joe x`, which the command rejects but which still contains the password.
-  func secrets(inAccount names: ArraySlice<Item>) -> [Secret] {
-    names.prefix(1).flatMap { password(inAccount: $0) } + names.dropFirst().flatMap { $0.secret() }
+  func secrets(inAccount operands: ArraySlice<Item>) -> [Secret] {
+    operands.prefix(1).flatMap { password(inAccount: $0) } + operands.dropFirst().flatMap { $0.secret() }
   }
 
   /// `logn joe x`, `user ad joe x`, `useradd joe:x`, and redis-cli's `auth joe x`.
-  func secrets(inUnknownCommand names: [Item]) -> [Secret] {
-    let name = names[0].text.lowercased()
+  func secrets(inUnknownCommand operands: [Item]) -> [Secret] {
+    let name = operands[0].text.lowercased()
     // The word after `auth` is not a password if it resembles a subcommand.
     if name == "auth" {
-      let subcommand = NearMiss.best(for: names.last?.text ?? "", among: ["enable", "disable", "status"])
-      return subcommand == nil ? names.dropFirst().flatMap { $0.secret() } : []
+      let subcommand = NearMiss.best(for: operands.last?.text ?? "", among: ["enable", "disable", "status"])
+      return subcommand == nil ? operands.dropFirst().flatMap { $0.secret() } : []
     }
-    let accounts = names.filter { item in
+    let accounts = operands.filter { item in
       let user = item.text.prefix { $0 != ":" }
       return !user.isEmpty && !user.contains("/") && !item.text.contains("://")
     }
     let found = accounts.flatMap { password(inAccount: $0) }
-    if Self.isNear(name, "login") { return found + secrets(inAccount: names.dropFirst()) }
-    return Self.isNear(name, "user") ? found + secrets(inAccount: names.dropFirst(2)) : found
+    if Self.isNear(name, "login") { return found + secrets(inAccount: operands.dropFirst()) }
+    return Self.isNear(name, "user") ? found + secrets(inAccount: operands.dropFirst(2)) : found
   }
 
   private func password(inAccount item: Item, from start: Int = 0) -> [Secret] {
     item.word.bytes[start...].firstIndex(of: UInt8(ascii: ":")).map { item.secret(from: $0 + 1) } ?? []
   }
 
-  /// True if the name was probably meant. Unlike in ``NearMiss/best(for:among:)``, a prefix isn't enough.
+  /// True if `typed` is `name` or a misspelling of it. An abbreviation doesn't count.
   private static func isNear(_ typed: String, _ name: String) -> Bool {
     let allowed = max(1, min(typed.utf8.count, name.utf8.count) / 3)
     return abs(typed.utf8.count - name.utf8.count) <= allowed
@@ -106,17 +106,18 @@ extension SecretFinder {
   // MARK: Values
 
   /// The values that a command writes to its key, or compares with it.
-  func values(in items: ArraySlice<Item>, names: [Item], of command: Command) -> [Secret] {
-    let documents = items.filter { $0.word.origin == .hereDocument }.flatMap(assignment(in:))
+  func secretValues(in items: ArraySlice<Item>, operands: [Item], of command: Command) -> [Secret] {
+    let documents = items.filter { $0.word.origin == .hereDocument }.flatMap(secretAssignment(in:))
     let takesValue = command.parameters.last?.kind == .value
     // After a mistyped flag, as in `put --tll 60 KEY VALUE`, any argument may be the value.
-    let misplaced = takesValue && names.count != 2 ? values(among: items.filter { !$0.text.hasPrefix("--") }) : []
-    guard let key = names.first, command.parameters.first?.isKey == true else { return documents + misplaced }
-    var candidates = takesValue ? Array(names.dropFirst()) : []
+    let misplaced =
+      takesValue && operands.count != 2 ? secretValues(among: items.filter { !$0.text.hasPrefix("--") }) : []
+    guard let key = operands.first, command.parameters.first?.isKey == true else { return documents + misplaced }
+    var candidates = takesValue ? Array(operands.dropFirst()) : []
     for flag in command.flags where flag.needsValue && flag.name.hasSuffix("value") {
       candidates += arguments(of: flag, in: items)
     }
-    return misplaced + candidates.flatMap { value($0, named: fullKey(key)) }
+    return misplaced + candidates.flatMap { secretValue($0, named: fullKey(key)) }
   }
 
   /// The words that have the flag's value.
@@ -126,15 +127,15 @@ extension SecretFinder {
   }
 
   /// Finds secret values where any word may be a key followed by its value, as in a transaction or a mistyped line.
-  func values(among items: [Item]) -> [Secret] {
+  func secretValues(among items: [Item]) -> [Secret] {
     var key: Item?
     return items.filter { !["=", "!=", "==", "<", ">"].contains($0.text) }.flatMap { item -> [Secret] in
       if ["if", "and", "then", "else", ";"].contains(item.text) || (key == nil && table.beginsCommand(item.text)) {
         key = nil
         return []
       }
-      var found = assignment(in: item)
-      if key != nil || item.word.origin == .hereDocument { found = value(item, named: key.map(fullKey) ?? []) }
+      var found = secretAssignment(in: item)
+      if key != nil || item.word.origin == .hereDocument { found = secretValue(item, named: key.map(fullKey) ?? []) }
       // Treat this word as the next key, unless the current key names a secret, whose value may still follow.
       if found.isEmpty, !Secrets.isSecretName(key?.word.bytes ?? []) { key = item }
       if item.word.endsInSemicolon { key = nil }
@@ -142,30 +143,31 @@ extension SecretFinder {
     }
   }
 
-  func value(_ item: Item, named name: [UInt8]) -> [Secret] {
+  func secretValue(_ item: Item, named name: [UInt8]) -> [Secret] {
     if showsValues || item.word.isVariable { return [] }
     return item.word.hasSecretVariable || Secrets.isSecret(item.word.data, named: name) ? item.secret() : []
   }
 
   /// The words that were built from a secret variable, except for the names of keys and files.
-  func secretVariables(in items: ArraySlice<Item>, names: [Item], of command: Command) -> [Secret] {
+  func secretVariables(in items: ArraySlice<Item>, operands: [Item], of command: Command) -> [Secret] {
     let tainted = items.filter(\.word.hasSecretVariable)
     if showsValues || tainted.isEmpty { return [] }
-    var keys = zip(names, command.parameters).filter { item, parameter in
+    var keys = zip(operands, command.parameters).filter { item, parameter in
       let mayBeKey = parameter.kind == .revision && item.word.bytes.contains(UInt8(ascii: "/"))
       let isName = parameter.isKey || parameter.kind == .directory || parameter.kind == .file || mayBeKey
       return isName && item.word.origin != .hereDocument
     }.map { item, _ in item }
     for flag in command.flags where flag.kind == .key { keys += arguments(of: flag, in: items) }
     if command.syntax == .requests || command.syntax == .comparisons {
-      keys = zip(names, names.dropFirst()).compactMap { word, next in table.beginsCommand(word.text) ? next : nil }
-      keys += names.filter { $0.text.wholeMatch(of: /[a-z]+\([^()]*\)/) != nil }
+      keys = zip(operands, operands.dropFirst()).compactMap { word, next in table.beginsCommand(word.text) ? next : nil
+      }
+      keys += operands.filter { $0.text.wholeMatch(of: /[a-z]+\([^()]*\)/) != nil }
     }
     return tainted.filter { item in !keys.contains { $0.index == item.index } }.flatMap { $0.secret() }
   }
 
   /// A word that has both a credential's name and its value.
-  func assignment(in item: Item) -> [Secret] {
+  func secretAssignment(in item: Item) -> [Secret] {
     !showsValues && Secrets.evidence(for: item.word.data, named: []) >= .content ? item.secret() : []
   }
 

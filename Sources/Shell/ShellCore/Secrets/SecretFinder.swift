@@ -77,10 +77,10 @@ package struct SecretFinder {
     for (index, word) in words.enumerated() where !isOneCommand {
       let isOperator = word.sign != nil || word.isKeyword("&&") || word.isKeyword("||")
       guard isOperator || word.endsInSemicolon else { continue }
-      // In `put /db/password a; b`, the separator may be a part of the value.
+      // Don't split `put /db/password a; b` unless `b` is a command, because the separator may be part of the value.
       let takesValue = table[items[start].text]?.parameters.last?.kind == .value
       let next = items[(index + 1)...].first
-      if word.sign == nil, takesValue, let next, !table.beginsCommand(next.text), !next.namesClient { continue }
+      if word.sign == nil, takesValue, let next, !table.beginsCommand(next.text), !next.isClientName { continue }
       found += finder.secrets(inCommand: items[start..<(isOperator ? index : index + 1)], before: items[index...])
       start = index + 1
       // A pipe or redirection is followed by a program or file, and not by a mistyped etch command.
@@ -111,10 +111,10 @@ package struct SecretFinder {
       finder.directory = typed[end].word.bytes.dropLast()
       return finder.secrets(inCommand: typed[(end + 1)...], before: rest)
     }
-    let names = arguments(in: typed, of: nil).drop { item in
+    let operands = arguments(in: typed, of: nil).drop { item in
       item.word.assignment != nil || item.word.looksLikeEndpoint || PastedCommand.prefixes.contains(item.text)
     }
-    guard let first = names.first, let start = typed.firstIndex(where: { $0.text == first.text }) else {
+    guard let first = operands.first, let start = typed.firstIndex(where: { $0.text == first.text }) else {
       return secrets(inSettings: typed)
     }
     let leading = secrets(inSettings: typed[..<start])
@@ -126,7 +126,7 @@ package struct SecretFinder {
       return leading + finder.secrets(inCommand: (alias.map { Item($0, at: nil) } + items)[...], before: rest)
     }
     let name = first.text.lowercased()
-    let second = names.dropFirst().first
+    let second = operands.dropFirst().first
     if let second, let command = table["\(name) \(second.text.lowercased())"] {
       if let position = items.firstIndex(where: { $0.text == second.text }) { items.remove(at: position) }
       return leading + secrets(in: items, of: command, before: rest)
@@ -134,27 +134,27 @@ package struct SecretFinder {
     if let command = table[name == "printf" ? "echo" : name] {
       return leading + secrets(in: items, of: command, before: rest)
     }
-    if !suspectsTypos || typed.contains(where: \.namesClient) { return secrets(inProgram: typed) }
-    return secrets(inSettings: typed) + secrets(inUnknownCommand: Array(names))
-      + values(among: arguments(in: typed[start...], of: table["put"]))
+    if !suspectsTypos || typed.contains(where: \.isClientName) { return secrets(inProgram: typed) }
+    return secrets(inSettings: typed) + secrets(inUnknownCommand: Array(operands))
+      + secretValues(among: arguments(in: typed[start...], of: table["put"]))
   }
 
   private func secrets(in items: ArraySlice<Item>, of command: Command, before rest: ArraySlice<Item>) -> [Secret] {
-    let names = arguments(in: items, of: command)
+    let operands = arguments(in: items, of: command)
     if command.runsSystemLine { return items.filter { holdsSecret(inSystemLine: $0) }.flatMap { $0.secret() } }
     if command.syntax == .literal {
       // `echo x > /db/password`, `echo x | etcdctl user add joe --interactive=false`
       let isPassword = rest.contains {
         (!showsValues && Secrets.isSecretName($0.word.bytes)) || $0.text == "--interactive=false"
       }
-      return isPassword ? items.flatMap { $0.secret() } : values(among: Array(items)) + secrets(inProgram: items)
+      return isPassword ? items.flatMap { $0.secret() } : secretValues(among: Array(items)) + secrets(inProgram: items)
     }
     if command.syntax == .assignment, let name = items.first {
       let inner = items.dropFirst().drop { $0.text == "=" }
       let source = inner.first.flatMap { table[$0.text] }
       var literals = inner
       if let source { literals = source.syntax == .literal ? inner.dropFirst() : [] }
-      return secrets(inSettings: [name]) + literals.flatMap { value($0, named: name.word.bytes) }
+      return secrets(inSettings: [name]) + literals.flatMap { secretValue($0, named: name.word.bytes) }
         + nested.secrets(inCommand: inner, before: rest)
     }
     // `alias NAME='COMMAND'`
@@ -162,33 +162,36 @@ package struct SecretFinder {
     {
       return nested.holdsSecret(line.text) ? item.secret(from: name.utf8.count + 1) : []
     }
-    let innerName = names.first { table.beginsCommand($0.text) || settings.aliases[$0.text] != nil }
+    let innerName = operands.first { table.beginsCommand($0.text) || settings.aliases[$0.text] != nil }
     let inner = items.firstIndex { $0.word == innerName?.word }
     if command.parameters.contains(where: { $0.kind == .command }) || (command.syntax == .comparisons && inner != nil) {
       let start = inner ?? items.startIndex
-      return secrets(inSettings: items[..<start]) + values(among: Array(items[..<start]))
+      return secrets(inSettings: items[..<start]) + secretValues(among: Array(items[..<start]))
         + nested.secrets(inCommand: items[start...], before: rest)
     }
-    let fromVariables = secretVariables(in: items, names: names, of: command)
+    let fromVariables = secretVariables(in: items, operands: operands, of: command)
     if command.effects.contains(.runsPrograms) { return fromVariables + secrets(inProgram: items) }
     // Don't look for settings after `--`, or in the arguments of a read, which are only names and patterns.
     let flags = items.prefix { $0.text != "--" }
     let onlyFlags = command.effects == .readsKeys || (showsValues && command.effects.contains(.writesKeys))
     let found = fromVariables + secrets(inSettings: flags, onlyFlags: onlyFlags)
-    // `user delete joe:x` is an easy mistake after `user add joe:x`.
-    let namesUser = command.name.hasPrefix("user ") && command.parameters.count == 1
-    if namesUser || command.parameters.contains(where: \.isAccount) { return found + secrets(inAccount: names[...]) }
-    // A shell's `export ETCDCTL_PASSWORD = x` is read as etch's `export`, which is a backup command.
-    if command.effects.contains(.backsUp), names.contains(where: \.word.namesClientVariable) {
-      return found + names.filter { $0.word.assignment == nil && !$0.word.namesClientVariable }.flatMap { $0.secret() }
+    // Check `user delete joe:x` too, which is an easy mistake after `user add joe:x`.
+    let takesOnlyUser = command.name.hasPrefix("user ") && command.parameters.count == 1
+    if takesOnlyUser || command.parameters.contains(where: \.isAccount) {
+      return found + secrets(inAccount: operands[...])
     }
-    if command.syntax == .requests || command.syntax == .comparisons { return found + values(among: names) }
-    return found + values(in: items, names: names, of: command)
+    // Hide the `x` in a shell's `export ETCDCTL_PASSWORD = x`, which arrives here as etch's backup command `export`.
+    if command.effects.contains(.backsUp), operands.contains(where: \.word.namesClientVariable) {
+      return found
+        + operands.filter { $0.word.assignment == nil && !$0.word.namesClientVariable }.flatMap { $0.secret() }
+    }
+    if command.syntax == .requests || command.syntax == .comparisons { return found + secretValues(among: operands) }
+    return found + secretValues(in: items, operands: operands, of: command)
   }
 
   /// Searches an external program's command line, which may itself run etcdctl: `sudo etcdctl user add joe x`.
   private func secrets(inProgram items: ArraySlice<Item>) -> [Secret] {
-    guard let client = items.firstIndex(where: \.namesClient) else { return secrets(inSettings: items) }
+    guard let client = items.firstIndex(where: \.isClientName) else { return secrets(inSettings: items) }
     var finder = nested
     finder.suspectsTypos = true
     finder.directory = []
@@ -198,7 +201,7 @@ package struct SecretFinder {
   private func holdsSecret(inSystemLine item: Item) -> Bool {
     var finder = nested
     finder.suspectsTypos = false
-    return !value(item, named: []).isEmpty || !finder.secrets(in: Self.roughWords(item.text[...])).isEmpty
+    return !secretValue(item, named: []).isEmpty || !finder.secrets(in: Self.roughWords(item.text[...])).isEmpty
   }
 
   /// The words that are neither flags nor their values. For a command with a value, an unknown flag may be that value.
@@ -230,7 +233,7 @@ extension SecretFinder.Item {
     word.bytes.count > 1 && (1...2).contains(text.unicodeScalars.prefix(while: \.properties.isDash).count)
   }
 
-  fileprivate var namesClient: Bool { LineKind.isClientName(word.bytes[...]) }
+  fileprivate var isClientName: Bool { LineKind.isClientName(word.bytes[...]) }
 }
 
 extension Session {

@@ -24,11 +24,11 @@ package struct SecretMask {
       let bytes = Array(word.bytes[secret.range])
       let text = String(decoding: bytes.prefix(Self.searchedLength), as: UTF8.self)
       secrets.insert(text)
-      if secret.range != word.bytes.indices { replace(word.bytes, with: word.masking([secret.range])) }
-      if let verbatim = word.verbatim { replace(verbatim, with: word.masking([secret.range])) }
+      if secret.range != word.bytes.indices { addReplacement(of: word.bytes, shownAs: word.masking([secret.range])) }
+      if let verbatim = word.verbatim { addReplacement(of: verbatim, shownAs: word.masking([secret.range])) }
       // Also mask the part before the first `=`, because the error for an unknown flag quotes only that.
       if word.looksLikeFlag, bytes == word.bytes {
-        replace(Array(bytes.prefix { $0 != UInt8(ascii: "=") }), with: Secrets.mask)
+        addReplacement(of: Array(bytes.prefix { $0 != UInt8(ascii: "=") }), shownAs: Secrets.mask)
       }
       // A short or plain secret may also occur in the message's own wording, where masking would reveal it. So mask it
       // only between the delimiters with which messages quote arguments.
@@ -39,17 +39,18 @@ package struct SecretMask {
       let isInKeyName = word.hasSecretVariable && otherWords.contains { $0.bytes.contains(bytes) }
       let delimiters = (isShortOrPlain || isInKeyName) ? argumentDelimiters : [("", "")]
       for (before, after) in delimiters {
-        replace(bytes, with: Secrets.mask, between: before, after)
+        addReplacement(of: bytes, shownAs: Secrets.mask, between: before, after)
       }
       guard word.hasSecretVariable, text.count >= 4 else { continue }
       for (before, after) in [(" ", " "), (" ", ":"), ("'", "'")] {
-        replace(bytes, with: Secrets.mask, between: before, after)
+        addReplacement(of: bytes, shownAs: Secrets.mask, between: before, after)
       }
     }
   }
 
-  private mutating func replace(_ bytes: [UInt8], with shown: String, between before: String = "", _ after: String = "")
-  {
+  private mutating func addReplacement(
+    of bytes: [UInt8], shownAs shown: String, between before: String = "", _ after: String = ""
+  ) {
     let head = bytes.prefix(Self.searchedLength)
     // Errors may shorten, escape or quote the word.
     for form in [String(decoding: head, as: UTF8.self), Quoting.shown(bytes), Quoting.quoted(head)] {

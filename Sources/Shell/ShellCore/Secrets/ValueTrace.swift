@@ -39,7 +39,7 @@ package final class ValueTrace: Sendable {
     let state = state.withLock { $0 }
     // If a program's output is still a document with recognisably secret fields, it isn't hidden as a whole.
     let isStillDocument = passesThroughProgram && Self.isDocument(Data(output), with: state.inDocuments)
-    // Nor is a field that a preview would show, as jq prints it: with quotes and a newline.
+    // Don't hide a single field that a preview would show either. Ignore the quotes and newline that jq adds.
     let isVisibleField = state.visibleFields.contains(
       output.filter { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\n") })
     let documentEvidence = (isStillDocument || isVisibleField) ? SecretEvidence.none : state.inDocuments
@@ -114,13 +114,13 @@ extension Invocation {
     for kv in kvs() where !kv.key.isEmpty && !kv.value.isEmpty {
       var marked = policy.markedEvidence(for: kv.value, named: kv.key)
       // `.variable` evidence makes `set` mask its output, so weaken it for keys that the command didn't name.
-      if marked == .variable, !names(kv.key) { marked = .name }
+      if marked == .variable, !isSelectedByArguments(kv.key) { marked = .name }
       trace.add(kv, marked: marked, under: policy)
     }
   }
 
   /// True if the line has the key, or its prefix, as an argument. Words are also tried as relative keys, for `txn`.
-  private func names(_ key: Data) -> Bool {
+  private func isSelectedByArguments(_ key: Data) -> Bool {
     let hasPrefix = flags[Scope.prefix] || flags[Scope.directory] || command.effects.contains(.backsUp)
     return words.flatMap { [$0.bytes, viewpoint.key($0.bytes)] }.contains { name in
       hasPrefix ? key.starts(with: name) : key.elementsEqual(name)

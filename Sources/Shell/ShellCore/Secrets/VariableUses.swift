@@ -11,7 +11,7 @@ package struct VariableUses {
     var count = 1
   }
 
-  /// The most lines with an empty variable to keep. Each value is compared with all of them.
+  /// Limits ``linesWithEmptyVariable``, because each value is compared with all of them.
   private static let linesMax = 100
   /// A shorter value must match a whole word, because it could occur inside another word by chance.
   private static let minimumSubstringLength = 4
@@ -45,7 +45,7 @@ package struct VariableUses {
       guard let lines = linesWithEmptyVariable, !value.isEmpty else { return true }
       return lines.contains { $0.contains(text: value) || value.contains(text: $0) }
     }
-    // A YAML parser may have ended the value at a space or comma inside the variable's text.
+    // Also accept the variable's text up to a space or comma, because a YAML parser may have cut the value there.
     let byteAfterValue = text.dropFirst(value.count).first ?? 0
     if text.starts(with: value), " \t\r\n,".utf8.contains(byteAfterValue) { return true }
     guard value.contains(text: Data(text)) else { return false }

@@ -5,7 +5,7 @@ package struct Conventions: Sendable {
 
   // MARK: etch, or etcd's programs
 
-  /// Whether output may differ on a terminal. etcdctl's must not, because scripts run it through `ssh -t`.
+  /// Whether output is formatted differently on a terminal. False for etcdctl, which scripts may run through `ssh -t`.
   package var adaptsToTerminal: Bool { program == .etch }
   /// Whether to accept arguments that etcdctl doesn't support: `get -w table`, `lease grant 1m`, `--rev -3`.
   package var extendsArguments: Bool { program == .etch }

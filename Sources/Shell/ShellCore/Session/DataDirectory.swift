@@ -9,7 +9,7 @@ package struct DataDirectory: Sendable {
 
   package init(_ path: String) {
     self.path = path
-    // Starting the node rejects a path that is unreadable or inside a data directory (it has `wal`), so neither is new.
+    // A directory that is unreadable or directly contains `wal` doesn't count as new, because the node will reject it.
     do {
       isNew = try !PosixDisk().exists(path) || Set(PosixDisk().list(path)).isDisjoint(with: Self.firstEntries + ["wal"])
     } catch {

@@ -5,7 +5,7 @@ import ShellLanguage
 // for the real cluster.
 extension Guards {
   /// Issues the pending warning about the node. If that throws, the warning stays pending for the next command.
-  func warnOfNode() throws(ShellError) {
+  func issuePendingNodeWarning() throws(ShellError) {
     guard let warning = session.script.nodeWarning else { return }
     try session.warn(warning)
     session.script.nodeWarning = nil
@@ -47,11 +47,11 @@ extension Guards {
     let name = parsed.command.name
     let replaced = parsed.replacedFiles(session.variables)
     if parsed.effects.isDisjoint(with: .needsExistingData), replaced.isEmpty { return }
-    // Only --nodes creates a cluster, so a new one is no accident.
+    // Don't warn about a health check of a new embedded cluster, because the user asked for one with --nodes.
     if directory.isNew, session.node.lab != nil, parsed.effects.contains(.judgesHealth) { return }
     let remedy = "check the path after --data-dir"
     guard await hasNeverHeldKey else {
-      // The directory may still be the wrong one, if a backup script wrote a key such as a timestamp before saving.
+      // Still warn if a script backs up a new directory, because its only key may be a timestamp that the script wrote.
       guard directory.isNew, session.mode != .prompt, parsed.effects.contains(.backsUp), !replaced.isEmpty else {
         return
       }

@@ -54,7 +54,7 @@ package struct Guards {
   }
 
   private func checkForm(of parsed: CommandTable.Parsed, _ effects: Effects, isKept: Bool) throws(ShellError) {
-    try checkArgumentCount(of: parsed)
+    try refusePromptOnlySyntax(of: parsed)
     if effects.writes, let ban = WriteBan(settings, viewpoint) { throw ban.refusal(of: parsed.command, session.mode) }
     if parsed.isBackground, !parsed.command.runsInBackground {
       throw ShellError.badArguments(
@@ -85,14 +85,14 @@ package struct Guards {
   }
 
   /// Rejects prompt-only flags and extra names outside the prompt. The parser accepts them everywhere.
-  private func checkArgumentCount(of parsed: CommandTable.Parsed) throws(ShellError) {
+  private func refusePromptOnlySyntax(of parsed: CommandTable.Parsed) throws(ShellError) {
     if parsed.command.takesSeveralNames || !parsed.command.promptFlags.isEmpty, !session.isTypedAtPrompt {
       if parsed.words.count > parsed.command.maximumWords { throw parsed.tooManyArguments() }
       for flag in parsed.command.promptFlags where parsed.flags.isGiven(flag) {
         throw ShellError("unknown flag: --\(flag.name)", at: parsed.flags.word(of: flag))
       }
     }
-    if let inner = parsed.inner { try checkArgumentCount(of: inner) }
+    if let inner = parsed.inner { try refusePromptOnlySyntax(of: inner) }
   }
 
   package func checkPlace(of command: Command) throws(ShellError) {
@@ -106,7 +106,7 @@ package struct Guards {
     case .lab where node.lab == nil && node.labSocket == nil:
       let message =
         "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)"
-      if session.isParentWithoutLab {
+      if session.parentHasSingleNode {
         throw ShellError(
           message,
           remedy: "add --nodes to the etch command that started this program, as in `etch --nodes 3 -- PROGRAM`",

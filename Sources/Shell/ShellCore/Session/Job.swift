@@ -39,7 +39,7 @@ package final class Job: Sendable {
   var fence: Fence? { if case .holder(let fence) = role { fence } else { nil } }
 
   /// The error that halts a script when this job loses its lock.
-  var loss: ShellError { ShellError("job \(number) is no longer \(title)") }
+  var lostLockError: ShellError { ShellError("job \(number) is no longer \(title)") }
 
   func run(_ body: @escaping @Sendable () async -> Void) {
     let task = Task {
@@ -96,7 +96,7 @@ package final class Job: Sendable {
     return true
   }
 
-  func ended() async {
+  func waitUntilEnded() async {
     let task = state.withLock { $0.task }
     await task?.value
   }
@@ -109,6 +109,6 @@ package final class Job: Sendable {
 
   package func stop() async {
     cancel()
-    await ended()
+    await waitUntilEnded()
   }
 }

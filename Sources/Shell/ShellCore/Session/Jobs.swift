@@ -75,7 +75,7 @@ package final class Jobs: Sendable {
     let reason = failure.map { ": \($0.text(forPerson: false))" } ?? ""
     console.writeErrorLine("[\(job.number)] ended: \(job.title)\(reason)")
     // Halt the script before removing the job, so that no line can run without the lock's protection.
-    if job.fence != nil { script?.halt(because: job.loss) }
+    if job.fence != nil { script?.halt(because: job.lostLockError) }
     state.withLock { state in
       let wasRemoved = remove(job, &state)
       guard wasRemoved, script != nil, let failure else { return }
@@ -117,7 +117,7 @@ package final class Jobs: Sendable {
   /// Waits until a job ends. Stops the job if the caller is cancelled.
   package func waitForEnd(of job: Job) async {
     await withTaskCancellationHandler {
-      await job.ended()
+      await job.waitUntilEnded()
     } onCancel: {
       // Removed first, so that the job doesn't report its end.
       _ = state.withLock { remove(job, &$0) }
@@ -182,7 +182,7 @@ package final class Jobs: Sendable {
     let holders = holders
     if holders.isEmpty { return nil }
     return FencedEtcd(etcd, fences: holders.compactMap(\.fence)) { [script] lost in
-      for job in holders where job.fence?.key == lost.key { script?.halt(because: job.loss) }
+      for job in holders where job.fence?.key == lost.key { script?.halt(because: job.lostLockError) }
     }
   }
 

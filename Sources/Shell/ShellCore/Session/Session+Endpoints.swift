@@ -13,14 +13,14 @@ extension Session {
     if wanted.isSubset(of: current) { return true }
     guard let list = try? await etcd.memberList(MemberListRequest()) else { return false }
     var advertised = Self.addresses(list.members.flatMap(\.clientUrls))
-    // If the session reaches the cluster through a proxy or tunnel, the advertised addresses may mean other servers.
+    // Trust the advertised addresses only if the session uses one. Behind a proxy, they may lead to other servers.
     guard !advertised.isDisjoint(with: current) else { return false }
     // Ignore a remote cluster's loopback addresses, which would lead to another server on this machine.
     if !current.allSatisfy(ClusterIdentity.isLocal) { advertised = advertised.filter { !ClusterIdentity.isLocal($0) } }
     return wanted.isSubset(of: current.union(advertised))
   }
 
-  /// Warns if the endpoints belong to different clusters. The check waits for endpoints that are down, so it only runs
+  /// Warns if the endpoints belong to different clusters. Because it waits for endpoints that are down, call it only
   /// with `--warnings-as-errors`.
   func warnOfMixedEndpoints() async throws(ShellError) {
     let endpoints = etcd.endpoints

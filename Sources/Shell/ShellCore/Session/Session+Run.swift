@@ -62,7 +62,7 @@ extension Session {
     let isKept = output?.result != nil
     try guards.admit(parsed, effects, isKept: isKept)
     if parsed.usesNode {
-      try guards.warnOfNode()
+      try guards.issuePendingNodeWarning()
       let mayBeBackup = effects.contains(.readsKeys) && parsed.redirection != nil  // `get --prefix / > FILE`
       if !effects.isDisjoint(with: .needsExistingData) || mayBeBackup {
         try await guards.checkNodeHasData(for: parsed)
@@ -157,7 +157,7 @@ extension Session {
       return try await CommandTimeout.$current.withValue(timeout) { try await run(invocation, on: page, within: nil) }
     }
     guard console.showsProgress else { return try await invocation.run() }
-    // On the session's console, so that the bar never goes into a pager.
+    // Draw the bar on the session's console, so that it never goes into a pager.
     let bar = ProgressBar(on: console, total: nil)
     defer { bar.end() }
     let observer = Observer<KeyScan.Progress> { bar.show($0.done, of: $0.total) }

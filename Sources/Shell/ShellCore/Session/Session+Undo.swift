@@ -63,7 +63,7 @@ extension Session {
           "`undo` has reached its memory limit: after the next compaction, you can no longer undo your oldest writes"
       }
     } catch let error as EtcdError where error.code == .permissionDenied {
-      // A user who can write these keys but not read them can never undo, and need not be told after every write.
+      // Don't warn, because a user who may write but not read these keys would get the warning after every write.
       return nil
     } catch {
       return "the previous values could not be saved, so `undo` will not work after a compaction"

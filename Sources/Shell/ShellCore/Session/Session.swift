@@ -314,7 +314,7 @@ package final class Session: Sendable {
     }
   }
 
-  /// Keeps a client other than the session's own from writing while writes are held back.
+  /// Makes an additional client read-only during a dry run or an atomic script, because it would bypass the overlay.
   package func guarded(_ other: any Etcd) -> any Etcd { settings.writes.isHeldBack ? ReadOnlyEtcd(other) : other }
 
   var overlay: OverlayEtcd? {

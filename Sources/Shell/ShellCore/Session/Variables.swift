@@ -7,7 +7,7 @@ import ShellOutput
 /// A session's variables, which are set with `-v` or `let`.
 package struct Variables: Sendable {
   /// The size limit for a variable that is passed to a program. Linux can't start a program with a much longer one.
-  private static let programLimit = 100_000
+  private static let environmentValueLimit = 100_000
 
   package private(set) var values: [String: [UInt8]] = [:]
 
@@ -59,7 +59,7 @@ package struct Variables: Sendable {
     traced[name] = needsTracing ? trace : nil
   }
 
-  /// Marks the names of the secret variables, for a preview of their values.
+  /// A mark for the name of each secret variable, so that a preview hides its value.
   package var secretMarks: SecretMarks {
     traced.filter(\.value.isSecret).reduce(into: SecretMarks()) { marks, variable in
       marks.mark(Array(variable.key.utf8), on: variable.value.evidence)
@@ -103,15 +103,15 @@ package struct Variables: Sendable {
     var environment: [(String, String)] = []
     for (name, value) in values {
       let text = String(validating: value, as: UTF8.self)
-      if let text, value.count < Self.programLimit, !value.contains(0) {
+      if let text, value.count < Self.environmentValueLimit, !value.contains(0) {
         environment.append((name, text))
       } else if Self.isNamed(name, in: line) {
         throw ShellError(
           "a program can't be given the variable \(name)",
           plainly: "cannot pass the variable \(name) to an external program",
-          cause: value.count < Self.programLimit
+          cause: value.count < Self.environmentValueLimit
             ? "the value contains a NUL byte or is not valid UTF-8"
-            : "the value is \(value.count) bytes long, and must be shorter than \(Self.programLimit) bytes",
+            : "the value is \(value.count) bytes long, and must be shorter than \(Self.environmentValueLimit) bytes",
           remedy: "pass the value through a pipe or a file instead, as in `get KEY | PROGRAM`")
       }
     }

@@ -150,7 +150,7 @@ package final class Command: Sendable {
     } else {
       self.plainWrite = plainWrite
     }
-    takesAnyWords = parameters.allSatisfy { $0.kind == .key || $0.kind == .value }
+    takesOnlyKeysAndValues = parameters.allSatisfy { $0.kind == .key || $0.kind == .value }
     minimumWords = parameters.count { !$0.isOptional }
     maximumWords = parameters.contains { $0.isRepeated } ? Int.max : parameters.count
   }
@@ -181,7 +181,7 @@ package final class Command: Sendable {
   package func parameter(at index: Int) -> Parameter { parameters[min(index, parameters.count - 1)] }
 
   /// True if all parameters are keys and values, which need no check.
-  let takesAnyWords: Bool
+  let takesOnlyKeysAndValues: Bool
   package let minimumWords: Int
   package let maximumWords: Int
 

@@ -74,7 +74,7 @@ extension CommandTable {
     let first = words[position]
     position += 1
 
-    if let command = soleCommands[first.bytes] {
+    if let command = singleWordCommands[first.bytes] {
       return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: earlyFlags, end: position)
     }
     let name = canonicalFirstWord(first.text)
@@ -165,7 +165,7 @@ extension CommandTable {
   func endsInName(_ words: ArraySlice<Word>) -> Bool {
     guard let first = words.first, let last = words.last else { return false }
     guard words.count == 1 || first.looksLikeFlag else { return self["\(first.text) \(last.text)"] != nil }
-    return soleCommands[last.bytes] != nil || soleCommands[Array(canonicalFirstWord(last.text).utf8)] != nil
+    return singleWordCommands[last.bytes] != nil || singleWordCommands[Array(canonicalFirstWord(last.text).utf8)] != nil
   }
 
   /// The first word of a command as the table spells it. etcdctl accepts an unambiguous prefix, and etch any case.
@@ -299,7 +299,7 @@ extension CommandTable.Parsed {
     if words.count > command.maximumWords, !command.takesSeveralNames || commandSeparator != nil {
       throw tooManyArguments()
     }
-    if command.takesAnyWords { return }
+    if command.takesOnlyKeysAndValues { return }
     var index = 0
     for word in words {
       index = command.parameterIndex(of: word, from: index)

@@ -31,7 +31,7 @@ extension CommandTable {
       let way = word.isArgument ? "put --endpoints before the address" : "use `connect ENDPOINTS`"
       return unknown(remedy: "to connect to a cluster, \(way)")
     }
-    // The word may be a command from another tool, such as `cat` or `ping`, for which etch has an equivalent.
+    // Look for etch's equivalent, in case the word is another tool's command, such as `cat` or `ping`.
     let spelling = CommandSpelling.first(matching: [word] + arguments)
     var names = HelpTopics.commands(for: word.text)
     if names.isEmpty, let similar { names = [similar] }

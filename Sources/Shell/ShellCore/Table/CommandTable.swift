@@ -11,7 +11,7 @@ package final class CommandTable: Sendable {
   /// `lease` -> `lease grant`, `lease revoke`, …
   private let families: [String: [Command]]
   /// The commands that have no subcommands, by the bytes of their names. Most lines need only this lookup.
-  let soleCommands: [[UInt8]: Command]
+  let singleWordCommands: [[UInt8]: Command]
 
   package convenience init(_ commands: [Command]) { self.init(commands, for: .etch) }
 
@@ -33,7 +33,7 @@ package final class CommandTable: Sendable {
     }
     self.byName = byName
     self.families = families
-    soleCommands = Dictionary(
+    singleWordCommands = Dictionary(
       uniqueKeysWithValues: byName.lazy.filter { families[$0.key] == nil }.map { (Array($0.key.utf8), $0.value) })
   }
 

@@ -12,8 +12,8 @@ package enum EtcdctlCommands {
     "user passwd", "user revoke-role", "version", "watch",
   ]
 
-  /// The commands for which etcdctl and etcdutl ignore extra arguments. They do so for `put` and role permissions
-  /// too, but etch doesn't, because `put KEY two words` would store only a part of the value.
+  /// The commands whose extra arguments are ignored, as in etcdctl and etcdutl. `put` and the role permission commands
+  /// are left out on purpose: `put KEY two words`, for example, would store only a part of the value.
   static let ignoringExtraArguments: Set<String> = [
     "check datascale", "check perf", "defrag", "endpoint hashkv", "endpoint health", "endpoint status", "get",
     "lease list", "member list", "version",

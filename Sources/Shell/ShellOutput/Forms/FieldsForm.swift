@@ -20,74 +20,74 @@ struct FieldsForm {
     case .deleteRange(let response): deleteRange(response, to: &out)
     case .txn(let response): txn(response, to: &out)
     case .watch(let response, _):
-      header(response.header, to: &out)
+      writeHeader(response.header, to: &out)
       for event in response.events {
         out.line("\"Type\" : \(event.type.name)")
-        if event.hasPrevKv { pair("Prev", event.prevKv, to: &out) }
-        pair("", event.kv, to: &out)
+        if event.hasPrevKv { writeKeyValue("Prev", event.prevKv, to: &out) }
+        writeKeyValue("", event.kv, to: &out)
       }
 
     case .leaseGrant(let response):
-      header(response.header, to: &out)
+      writeHeader(response.header, to: &out)
       out.line("\"ID\" : \(lease(response.id))\n\"TTL\" : \(response.ttl)")
-    case .leaseRevoke(_, let response): header(response.header, to: &out)
+    case .leaseRevoke(_, let response): writeHeader(response.header, to: &out)
     case .leaseKeepAlive(let response):
-      header(response.header, to: &out)
+      writeHeader(response.header, to: &out)
       out.line("\"ID\" : \(lease(response.id))\n\"TTL\" : \(response.ttl)")
     case .leaseTimeToLive(let response, _):
-      header(response.header, to: &out)
+      writeHeader(response.header, to: &out)
       out.line("\"ID\" : \(lease(response.id))\n\"TTL\" : \(response.ttl)\n\"GrantedTTL\" : \(response.grantedTtl)")
-      for key in response.keys { quoted("Key", key, to: &out) }
+      for key in response.keys { writeQuoted("Key", key, to: &out) }
     case .leaseLeases(let response):
-      header(response.header, to: &out)
+      writeHeader(response.header, to: &out)
       for item in response.leases { out.line("\"ID\" : \(lease(item.id))") }
 
     case .memberList(let response, _):
-      header(response.header, to: &out)
+      writeHeader(response.header, to: &out)
       for member in response.members {
         out.line("\"ID\" : \(id(member.id))")
-        quoted("Name", member.name.utf8, to: &out)
-        for url in member.peerUrls { quoted("PeerURL", url.utf8, to: &out) }
-        for url in member.clientUrls { quoted("ClientURL", url.utf8, to: &out) }
+        writeQuoted("Name", member.name.utf8, to: &out)
+        for url in member.peerUrls { writeQuoted("PeerURL", url.utf8, to: &out) }
+        for url in member.clientUrls { writeQuoted("ClientURL", url.utf8, to: &out) }
         out.line("\"IsLearner\" : \(member.isLearner)\n")
       }
     case .endpointHealth(let endpoints):
       for health in endpoints {
-        quoted("Endpoint", health.endpoint.utf8, to: &out)
+        writeQuoted("Endpoint", health.endpoint.utf8, to: &out)
         out.line("\"Health\" : \(health.isHealthy)\n\"Took\" : \(GoValue.text(health.took))")
         out.line("\"Error\" : \(health.error ?? "")\n")
       }
     case .endpointStatus(let endpoints):
       for entry in endpoints {
         let status = entry.status
-        header(status.header, to: &out)
-        quoted("Version", status.version.utf8, to: &out)
-        if entry.isDetailed { quoted("StorageVersion", status.storageVersion.utf8, to: &out) }
+        writeHeader(status.header, to: &out)
+        writeQuoted("Version", status.version.utf8, to: &out)
+        if entry.hasEtcd36Fields { writeQuoted("StorageVersion", status.storageVersion.utf8, to: &out) }
         out.line("\"DBSize\" : \(status.dbSize)")
-        if entry.isDetailed {
+        if entry.hasEtcd36Fields {
           out.line("\"DBSizeInUse\" : \(status.dbSizeInUse)\n\"DBSizeQuota\" : \(status.dbSizeQuota)")
         }
         out.line("\"Leader\" : \(status.leader)\n\"IsLearner\" : \(status.isLearner)")
         out.line("\"RaftIndex\" : \(status.raftIndex)\n\"RaftTerm\" : \(status.raftTerm)")
         out.line("\"RaftAppliedIndex\" : \(status.raftAppliedIndex)")
         out.line("\"Errors\" : [\(status.errors.joined(separator: " "))]")
-        quoted("Endpoint", entry.endpoint.utf8, to: &out)
-        if entry.isDetailed {
-          quoted("DowngradeTargetVersion", status.downgradeInfo.targetVersion.utf8, to: &out)
+        writeQuoted("Endpoint", entry.endpoint.utf8, to: &out)
+        if entry.hasEtcd36Fields {
+          writeQuoted("DowngradeTargetVersion", status.downgradeInfo.targetVersion.utf8, to: &out)
           out.line("\"DowngradeEnabled\" : \(status.downgradeInfo.enabled)")
         }
         out.newline()
       }
     case .endpointHashKV(let endpoints):
       for entry in endpoints {
-        header(entry.hash.header, to: &out)
-        quoted("Endpoint", entry.endpoint.utf8, to: &out)
+        writeHeader(entry.hash.header, to: &out)
+        writeQuoted("Endpoint", entry.endpoint.utf8, to: &out)
         out.line("\"Hash\" : \(entry.hash.hash)")
         if entry.hash.hashRevision != 0 { out.line("\"HashRevision\" : \(entry.hash.hashRevision)") }
         out.newline()
       }
     case .alarm(let response):
-      header(response.header, to: &out)
+      writeHeader(response.header, to: &out)
       for alarm in response.alarms {
         out.line("\"MemberID\" : \(id(alarm.memberID))\n\"AlarmType\" : \(alarm.alarm.name)\n")
       }
@@ -100,21 +100,21 @@ struct FieldsForm {
       out.line("\"Compact revision\" : \(hash.compactRevision)")
 
     case .roleGet(_, let response):
-      header(response.header, to: &out)
+      writeHeader(response.header, to: &out)
       for permission in response.perm {
         out.line("\"PermType\" :  \(permission.permType.name)")  // etcdctl prints two spaces here.
-        quoted("Key", permission.key, to: &out)
-        quoted("RangeEnd", permission.rangeEnd, to: &out)
+        writeQuoted("Key", permission.key, to: &out)
+        writeQuoted("RangeEnd", permission.rangeEnd, to: &out)
       }
     case .roleList(let response):
-      header(response.header, to: &out)
+      writeHeader(response.header, to: &out)
       out.text("\"Roles\" :")
       for role in response.roles {
         out.text(" ")
         out.text(GoValue.quoted(role))
       }
       out.newline()
-    case .accessChange(_, let responseHeader): header(responseHeader, to: &out)
+    case .accessChange(_, let responseHeader): writeHeader(responseHeader, to: &out)
 
     case .memberAdd, .memberRemove, .memberUpdate, .memberPromote, .moveLeader, .downgrade, .authStatus,
       .userGet, .userList, .records:
@@ -122,7 +122,7 @@ struct FieldsForm {
     }
   }
 
-  private func header(_ header: ResponseHeader, to out: inout ByteWriter) {
+  private func writeHeader(_ header: ResponseHeader, to out: inout ByteWriter) {
     out.line("\"ClusterID\" : \(id(header.clusterID))\n\"MemberID\" : \(id(header.memberID))")
     let printsZeroRevision = release < .etcd36
     if header.revision != 0 || printsZeroRevision { out.line("\"Revision\" : \(header.revision)") }
@@ -133,53 +133,53 @@ struct FieldsForm {
 
   private func lease(_ id: Int64) -> String { hex ? leaseText(id) : "\(id)" }
 
-  private func quoted(_ name: String, _ value: some Sequence<UInt8>, to out: inout ByteWriter) {
-    begin(name, to: &out)
+  private func writeQuoted(_ name: String, _ value: some Sequence<UInt8>, to out: inout ByteWriter) {
+    writeName(name, to: &out)
     out.text(Data(value), in: .go)
     out.newline()
   }
 
-  private func number(_ name: String, _ value: Int64, to out: inout ByteWriter) {
-    begin(name, to: &out)
+  private func writeNumber(_ name: String, _ value: Int64, to out: inout ByteWriter) {
+    writeName(name, to: &out)
     out.number(value)
     out.newline()
   }
 
-  private func begin(_ name: String, to out: inout ByteWriter) {
+  private func writeName(_ name: String, to out: inout ByteWriter) {
     out.text("\"")
     out.text(name)
     out.text("\" : ")
   }
 
-  private func pair(_ prefix: String, _ kv: KeyValue, to out: inout ByteWriter) {
-    quoted(prefix + "Key", kv.key, to: &out)
-    number(prefix + "CreateRevision", kv.createRevision, to: &out)
-    number(prefix + "ModRevision", kv.modRevision, to: &out)
-    number(prefix + "Version", kv.version, to: &out)
-    quoted(prefix + "Value", kv.value, to: &out)
-    begin(prefix + "Lease", to: &out)
+  private func writeKeyValue(_ prefix: String, _ kv: KeyValue, to out: inout ByteWriter) {
+    writeQuoted(prefix + "Key", kv.key, to: &out)
+    writeNumber(prefix + "CreateRevision", kv.createRevision, to: &out)
+    writeNumber(prefix + "ModRevision", kv.modRevision, to: &out)
+    writeNumber(prefix + "Version", kv.version, to: &out)
+    writeQuoted(prefix + "Value", kv.value, to: &out)
+    writeName(prefix + "Lease", to: &out)
     out.line(lease(kv.lease))
   }
 
   func range(_ response: RangeResponse, _ part: RangePart = .whole, to out: inout ByteWriter) {
-    if part.isFirst { header(response.header, to: &out) }
-    for kv in response.kvs { pair("", kv, to: &out) }
+    if part.isFirst { writeHeader(response.header, to: &out) }
+    for kv in response.kvs { writeKeyValue("", kv, to: &out) }
     if part.isLast { out.line("\"More\" : \(response.more)\n\"Count\" : \(response.count)") }
   }
 
   private func put(_ response: PutResponse, to out: inout ByteWriter) {
-    header(response.header, to: &out)
-    if response.hasPrevKv { pair("Prev", response.prevKv, to: &out) }
+    writeHeader(response.header, to: &out)
+    if response.hasPrevKv { writeKeyValue("Prev", response.prevKv, to: &out) }
   }
 
   private func deleteRange(_ response: DeleteRangeResponse, to out: inout ByteWriter) {
-    header(response.header, to: &out)
+    writeHeader(response.header, to: &out)
     out.line("\"Deleted\" : \(response.deleted)")
-    for kv in response.prevKvs { pair("Prev", kv, to: &out) }
+    for kv in response.prevKvs { writeKeyValue("Prev", kv, to: &out) }
   }
 
   private func txn(_ response: TxnResponse, to out: inout ByteWriter) {
-    header(response.header, to: &out)
+    writeHeader(response.header, to: &out)
     out.line("\"Succeeded\" : \(response.succeeded)")
     for operation in response.responses {
       switch operation.response {

@@ -28,7 +28,7 @@ struct JSONForm {
         json.string("Endpoint", entry.endpoint)
         var status = entry.status
         // Clear the fields that etcd 3.6 added, because etch's server sends them even when it reports version 3.5.
-        if !entry.isDetailed {
+        if !entry.hasEtcd36Fields {
           status.storageVersion = ""
           status.dbSizeQuota = 0
           status.clearDowngradeInfo()

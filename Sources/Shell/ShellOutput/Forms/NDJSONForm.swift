@@ -66,7 +66,7 @@ public struct NDJSONForm {
         line(to: &out) { json in
           json.string("endpoint", entry.endpoint)
           json.status(entry.status)
-          if entry.isDetailed { json.details(entry.status) }
+          if entry.hasEtcd36Fields { json.etcd36Fields(entry.status) }
         }
       }
     case .endpointHashKV(let endpoints):
@@ -134,7 +134,7 @@ public struct NDJSONForm {
 extension JSONObject {
   fileprivate mutating func pair(_ kv: KeyValue, keyOnly: Bool = false) {
     text("key", kv.key)
-    // A deletion has neither a value nor versions.
+    // Version 0 marks a deletion, which has no value or create revision.
     if kv.version != 0 {
       if !keyOnly { text("value", kv.value) }
       number("create_revision", kv.createRevision)
@@ -200,8 +200,7 @@ extension JSONObject {
     strings("errors", status.errors)
   }
 
-  /// What etcd 3.6 added to the status.
-  fileprivate mutating func details(_ status: StatusResponse) {
+  fileprivate mutating func etcd36Fields(_ status: StatusResponse) {
     string("storage_version", status.storageVersion)
     number("db_size_quota", status.dbSizeQuota)
     if status.downgradeInfo.enabled { string("downgrade_target", status.downgradeInfo.targetVersion) }

@@ -38,7 +38,7 @@ struct ProtobufForm {
     case .userList(let response): response
     case .roleGet(_, let response): response
     case .roleList(let response): response
-    // All of these responses consist of a header only, so that any of them has the same encoding.
+    // Every access change has a header-only response, so any one of those types gives the right encoding.
     case .accessChange(_, let header): AuthRoleAddResponse.with { $0.header = header }
     case .alarm(let response): response
     case .moveLeader(_, _, let response): response

@@ -51,8 +51,8 @@ struct TerminalForm: KeyLines {
     let key = Quoting.name(event.kv.key, at: event.kv.modRevision)
     let start = style.paint(prefix, TerminalStyle.dim) + name + " " + style.paint(key, TerminalStyle.key)
 
-    let value = isDeletion ? "" : " = \(short(event.kv.value))"
-    let before = event.hasPrevKv ? " (was \(short(event.prevKv.value)))" : ""
+    let value = isDeletion ? "" : " = \(inlineText(event.kv.value))"
+    let before = event.hasPrevKv ? " (was \(inlineText(event.prevKv.value)))" : ""
     let width = "\(prefix)\(event.type.name) \(key)\(value)\(before)".columnCount
     if width <= style.width ?? 80, !value.contains("\n"), !before.contains("\n") {
       return out.line(start + value + before)
@@ -67,7 +67,7 @@ struct TerminalForm: KeyLines {
   }
 
   /// A value for the middle of a line: as stored if it is text, otherwise laid out.
-  private func short(_ value: Data) -> String {
+  private func inlineText(_ value: Data) -> String {
     let text = Quoting.pastable(value, keepsLines: true)
     if text.isEmpty { return "''" }
     let isEscaped = text.hasPrefix("$'")

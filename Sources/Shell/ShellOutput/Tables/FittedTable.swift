@@ -41,7 +41,7 @@ package struct FittedTable {
 
   private let rows: [[Records.Field]]
   private let remedy: String?
-  private let limit: Int
+  private let limit: Int  // The width of the terminal.
   private var columns: [Column] = []
   /// The dropped columns, most important first.
   private var hidden: [Column] = []

@@ -50,19 +50,19 @@ struct OutputTable {
 
   /// The status of endpoints, with 16 columns if one of them runs etcd 3.6 or later, and else with 10.
   private static func status(of endpoints: [EndpointStatus]) -> (headings: [String], rows: [[String]]) {
-    let isDetailed = endpoints.contains { $0.isDetailed }
+    let hasEtcd36Fields = endpoints.contains { $0.isDetailed }
     var headings = ["endpoint", "ID", "version"]
-    if isDetailed { headings.append("storage version") }
+    if hasEtcd36Fields { headings.append("storage version") }
     headings.append("db size")
-    if isDetailed { headings += ["in use", "percentage not in use", "quota"] }
+    if hasEtcd36Fields { headings += ["in use", "percentage not in use", "quota"] }
     headings += ["is leader", "is learner", "raft term", "raft index", "raft applied index", "errors"]
-    if isDetailed { headings += ["downgrade target version", "downgrade enabled"] }
+    if hasEtcd36Fields { headings += ["downgrade target version", "downgrade enabled"] }
     let rows = endpoints.map { entry in
       let status = entry.status
       var row = [entry.endpoint, memberText(status.header.memberID), status.version]
-      if isDetailed { row.append(status.storageVersion) }
+      if hasEtcd36Fields { row.append(status.storageVersion) }
       row.append(sizeText(status.dbSize))
-      if isDetailed {
+      if hasEtcd36Fields {
         let used = status.dbSize > 0 ? status.dbSizeInUse * 100 / status.dbSize : 100
         row += [sizeText(status.dbSizeInUse), "\(100 - used)%", sizeText(status.dbSizeQuota)]
       }
@@ -70,7 +70,7 @@ struct OutputTable {
         "\(status.leader == status.header.memberID)", "\(status.isLearner)", "\(status.raftTerm)",
         "\(status.raftIndex)", "\(status.raftAppliedIndex)", status.errors.joined(separator: ", "),
       ]
-      if isDetailed { row += [status.downgradeInfo.targetVersion, "\(status.downgradeInfo.enabled)"] }
+      if hasEtcd36Fields { row += [status.downgradeInfo.targetVersion, "\(status.downgradeInfo.enabled)"] }
       return row
     }
     return (headings, rows)

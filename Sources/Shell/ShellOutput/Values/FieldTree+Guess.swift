@@ -4,7 +4,7 @@ import ShellLanguage
 
 extension FieldTree {
   /// The maximum nesting depth. Messages below it are shown as bytes.
-  static let deepest = 64
+  static let maximumDepth = 64
 
   /// Guesses that bytes are a protobuf message of unknown type, and names its fields by their numbers. The bytes must
   /// parse completely as a message, and contain some text.
@@ -22,7 +22,7 @@ extension FieldTree {
       switch value {
       case .number(let value), .fixed(let value, _): Field("\(number)", .text("\(value)"))
       case .bytes(let bytes):
-        if !bytes.isText, depth < deepest, let nested = ProtobufFields(bytes) {
+        if !bytes.isText, depth < maximumDepth, let nested = ProtobufFields(bytes) {
           Field("\(number)", .fields(numbered(nested.fields, depth: depth + 1)))
         } else {
           Field("\(number)", .text(Quoting.pastable(Data(bytes), keepsLines: true)))
@@ -45,7 +45,7 @@ extension ProtobufFields {
     fields.contains { _, value in
       guard case .bytes(let bytes) = value, bytes.count > 1 else { return false }
       if bytes.isText { return true }
-      guard depth < FieldTree.deepest, let nested = ProtobufFields(bytes) else { return false }
+      guard depth < FieldTree.maximumDepth, let nested = ProtobufFields(bytes) else { return false }
       return nested.containsText(depth: depth + 1)
     }
   }

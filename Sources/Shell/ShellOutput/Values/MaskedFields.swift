@@ -8,14 +8,14 @@ import StoredValues
 /// and no secret can get into a path as the name of a list item.
 package struct MaskedFields {
   /// The prefix of a placeholder. It is unambiguous, because no plain scalar contains a NUL.
-  private static let placeholderHead = "\0"
+  private static let placeholderPrefix = "\0"
 
   package private(set) var changes: [FieldChange] = []
   private let areCommentsChanged: Bool
   private var isOrderChanged = false
   /// The format of each side that exists.
   private var formats: [String] = []
-  private let inserted: [[UInt8]]
+  private let insertedSecrets: [[UInt8]]
   private var placeholderNumbers: [[UInt8]: Int] = [:]
   private var passwords: FoundPasswords
 
@@ -23,18 +23,18 @@ package struct MaskedFields {
   ///
   /// - Parameter inserted: the secrets that variables have put into the new value, including empty ones.
   init?(from old: Data?, to new: Data, named key: Data, inserted: [[UInt8]]) {
-    self.inserted = inserted
+    self.insertedSecrets = inserted
     passwords = FoundPasswords(known: inserted.filter { !$0.isEmpty })
     let comments = [old, new].compactMap { value in
       value?.split(separator: UInt8(ascii: "\n")).filter { $0.trimmed.first == UInt8(ascii: "#") }
     }
     areCommentsChanged = comments.first != comments.last
-    if !inserted.isEmpty {
+    if !insertedSecrets.isEmpty {
       guard let structured = StructuredValue(new), hasInsertedSecretsIntact(structured.document) else { return nil }
     }
-    let before = old.flatMap { withPlaceholders($0, named: key) }
+    let before = old.flatMap { parseAndRedact($0, named: key) }
     if old != nil, before == nil { return nil }
-    guard let after = withPlaceholders(new, named: key), !passwords.areTooMany else { return nil }
+    guard let after = parseAndRedact(new, named: key), !passwords.areTooMany else { return nil }
     changes = FieldChange.all(from: before, to: after).flatMap(Self.leaves).map(masked)
     if changes.isEmpty, let before { isOrderChanged = Self.names(in: before) != Self.names(in: after) }
   }
@@ -68,14 +68,14 @@ package struct MaskedFields {
   /// secret: YAML reads `a #b` as `a` and a comment, and the fragment would not be masked.
   private func hasInsertedSecretsIntact(_ document: Document) -> Bool {
     let fields = Self.leaves(of: FieldChange(path: [], new: document))
-    return inserted.filter { !$0.isEmpty }.allSatisfy { secret in
+    return insertedSecrets.filter { !$0.isEmpty }.allSatisfy { secret in
       let count = fields.map { ($0.new?.bytes ?? []).ranges(of: secret).count }.reduce(0, +)
-      return count >= inserted.count { $0 == secret } && !fields.contains { $0.name.utf8.contains(secret) }
+      return count >= insertedSecrets.count { $0 == secret } && !fields.contains { $0.name.utf8.contains(secret) }
     }
   }
 
   /// Parses a value, replaces its secrets, and records its format and passwords. Nil if it must be hidden as a whole.
-  private mutating func withPlaceholders(_ value: Data, named key: Data) -> Document? {
+  private mutating func parseAndRedact(_ value: Data, named key: Data) -> Document? {
     guard let structured = StructuredValue(value) else { return nil }
     var root = Secrets.rootName(forKey: key)
     switch structured {
@@ -93,7 +93,7 @@ package struct MaskedFields {
       passwords.add(from: secret, on: evidence)
       let number = placeholderNumbers[secret.identity] ?? placeholderNumbers.count
       placeholderNumbers[secret.identity] = number
-      return .plain(Self.placeholderHead + String(number))
+      return .plain(Self.placeholderPrefix + String(number))
     }
   }
 
@@ -112,7 +112,7 @@ package struct MaskedFields {
   }
 
   private func isSecret(_ text: [UInt8]) -> Bool {
-    text.starts(with: Self.placeholderHead.utf8) || passwords.occur(in: text)
+    text.starts(with: Self.placeholderPrefix.utf8) || passwords.occur(in: text)
   }
 
   /// Masks the secrets in a change. If the old or the new value is a secret, both are masked unless they are empty.
@@ -125,7 +125,7 @@ package struct MaskedFields {
     let wasTextOrContainer = change.old?.bytes == nil || change.old?.meaning == .text
     let hasListIndex = change.path.contains { if case .item(let name) = $0 { Int(name) != nil } else { false } }
     let isGone = change.new == nil || change.new?.bytes == []
-    let mayBeOldSecret = !inserted.isEmpty && (hasListIndex || isGone || wasTextOrContainer)
+    let mayBeOldSecret = !insertedSecrets.isEmpty && (hasListIndex || isGone || wasTextOrContainer)
     let path = change.path.map { step -> FieldChange.Step in
       if case .item(let name) = step, isSecret(Array(name.utf8)) { .item(Secrets.mask) } else { step }
     }

@@ -14,7 +14,7 @@ public struct MessageReader: Sendable {
 
   /// Decodes a message, or returns nil. Fields missing from the schema are named by their numbers and come last.
   func tree(_ wire: ArraySlice<UInt8>, as type: String, depth: Int = 0) -> FieldTree? {
-    guard depth < FieldTree.deepest, let message = ProtobufFields(wire) else { return nil }
+    guard depth < FieldTree.maximumDepth, let message = ProtobufFields(wire) else { return nil }
     let known = schema.messages[type] ?? []
     let fields = known.compactMap { field -> FieldTree.Field? in
       let values = field.values(in: message)

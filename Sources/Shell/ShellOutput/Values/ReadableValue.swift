@@ -30,7 +30,7 @@ public func readable(_ value: Data) -> String {
   if let yaml = KubernetesObject.yaml(of: value) { return String(decoding: yaml.dropLast(), as: UTF8.self) }
   if let encrypted = EncryptedValue(value) { return "(\(value.count) bytes, \(encrypted.description))" }
   let text = Quoting.pastable(value, keepsLines: true)
-  // A value that had to be escaped isn't text, so it cannot be JSON.
+  // Try JSON for printable text, and protobuf for binary values, which `pastable` quotes as $'…'.
   guard text.hasPrefix("$'") else { return PrettyJSON.layOut(value) ?? text }
   return FieldTree(guessing: Array(value)[...])?.text ?? text
 }

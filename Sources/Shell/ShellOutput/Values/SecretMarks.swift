@@ -15,7 +15,7 @@ package struct SecretMarks: Sendable {
     var secrets: [TracedValue]
   }
 
-  private struct Origin {
+  private struct Sources {
     var keys: Set<Key> = []
     /// The fingerprint of the value, if it was copied unchanged.
     var copyFingerprint: Int?
@@ -29,16 +29,16 @@ package struct SecretMarks: Sendable {
   }
 
   private var marks: [Key: Mark] = [:]
-  private var origins: [Key: Origin] = [:]
+  private var keyLinks: [Key: Sources] = [:]
   private var emptySecretWrites: [Key: EmptySecretWrites] = [:]
   /// Links between whole prefixes, oldest first, for copies and moves with too many keys to link individually.
-  private var prefixes: [(source: Key, target: Key, isCopy: Bool)] = []
+  private var prefixLinks: [(source: Key, target: Key, isCopy: Bool)] = []
 
   package init() {}
 
-  package var linkCount: Int { origins.count }
+  package var linkCount: Int { keyLinks.count }
 
-  package func sourceCount(of key: Key) -> Int { origins[key]?.keys.count ?? 0 }
+  package func sourceCount(of key: Key) -> Int { keyLinks[key]?.keys.count ?? 0 }
 
   // MARK: Recording
 
@@ -60,13 +60,13 @@ package struct SecretMarks: Sendable {
 
   /// - Parameter copy: the key's new value, if that is a source's value unchanged.
   package mutating func link(_ key: Key, to sources: Set<Key>, copying copy: Data?) {
-    origins[key, default: Origin()].keys.formUnion(sources.subtracting([key]))
-    if let copy { origins[key]?.copyFingerprint = copy.fingerprint() }
+    keyLinks[key, default: Sources()].keys.formUnion(sources.subtracting([key]))
+    if let copy { keyLinks[key]?.copyFingerprint = copy.fingerprint() }
   }
 
   /// Records that every key with the prefix `target` came from the corresponding key with the prefix `source`.
   package mutating func link(prefix target: Key, to source: Key, isCopy: Bool) {
-    prefixes.append((source, target, isCopy))
+    prefixLinks.append((source, target, isCopy))
   }
 
   // MARK: Reading
@@ -77,13 +77,13 @@ package struct SecretMarks: Sendable {
   }
 
   /// The known secrets within the key's value. Empty for a marked key means that the whole value must be hidden.
-  func secrets(at key: Key, on needed: SecretEvidence) -> [[UInt8]] {
-    (marks[key]?.secrets ?? []).filter { $0.evidence >= needed }.map(\.bytes)
+  func secrets(at key: Key, withAtLeast minimum: SecretEvidence) -> [[UInt8]] {
+    (marks[key]?.secrets ?? []).filter { $0.evidence >= minimum }.map(\.bytes)
   }
 
   /// The evidence from the marks and names of the keys that the value came from.
   func inheritedEvidence(for value: Data, at key: some Collection<UInt8>) -> SecretEvidence {
-    if origins.isEmpty, prefixes.isEmpty { return .none }
+    if keyLinks.isEmpty, prefixLinks.isEmpty { return .none }
     let (sources, formerNames) = ancestors(of: Array(key))
     let fromNames = formerNames.map { Secrets.evidence(for: value, lostByRenaming: $0, to: key) }
     return (sources.map { evidence(at: $0) } + fromNames).max() ?? .none
@@ -91,7 +91,7 @@ package struct SecretMarks: Sendable {
 
   /// If an empty secret was written to this key or its sources, their other values probably hold the real secret.
   /// Returns the evidence for that, or `.none` if `value` is itself one that was built from the empty secret.
-  func evidence(forReplaced value: Data, at key: some Collection<UInt8>) -> SecretEvidence {
+  func evidenceFromEmptySecrets(for value: Data, at key: some Collection<UInt8>) -> SecretEvidence {
     if emptySecretWrites.isEmpty { return .none }
     let writes = ([Array(key)] + ancestors(of: Array(key)).keys).compactMap { emptySecretWrites[$0] }
     if writes.contains(where: { $0.values.contains(value) }) { return .none }
@@ -99,8 +99,8 @@ package struct SecretMarks: Sendable {
   }
 
   func isCopy(_ value: Data, at key: Key) -> Bool {
-    if let fingerprint = origins[key]?.copyFingerprint, fingerprint == value.fingerprint() { return true }
-    return prefixes.contains { $0.isCopy && key.starts(with: $0.target) }
+    if let fingerprint = keyLinks[key]?.copyFingerprint, fingerprint == value.fingerprint() { return true }
+    return prefixLinks.contains { $0.isCopy && key.starts(with: $0.target) }
   }
 
   /// All keys that the key's values came from, directly or not. `byPrefix` has those reached through a prefix link.
@@ -109,12 +109,12 @@ package struct SecretMarks: Sendable {
     func addWithSources(_ names: [Key]) {
       var pending = names
       while let name = pending.popLast() {
-        if keys.insert(name).inserted { pending += origins[name]?.keys ?? [] }
+        if keys.insert(name).inserted { pending += keyLinks[name]?.keys ?? [] }
       }
     }
     addWithSources([key])
     var byPrefix: [Key] = []
-    for (source, target, _) in prefixes.reversed() {  // Newest first, to follow a chain of moves backwards.
+    for (source, target, _) in prefixLinks.reversed() {  // Newest first, to follow a chain of moves backwards.
       let names = keys.filter { $0.starts(with: target) }.map { source + $0.dropFirst(target.count) }
       byPrefix += names
       addWithSources(names)

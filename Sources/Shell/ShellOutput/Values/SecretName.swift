@@ -66,11 +66,11 @@ enum SecretName {
     let last = words.last ?? ""
     func parent(of index: Int) -> String { wordsBySegment[..<index].last?.last ?? "" }
     let credentialIndex = segments.indices.first {
-      Self.namesCredential(segments[$0], words: wordsBySegment[$0], after: parent(of: $0))
+      Self.isCredentialName(segments[$0], words: wordsBySegment[$0], after: parent(of: $0))
     }
     // Only the last segment can be exempt. Everything below a directory with a credential's name is a credential.
     func isExempt(_ index: Int) -> Bool {
-      index == segments.count - 1 && Self.describesCredential(wordsBySegment[index], after: parent(of: index))
+      index == segments.count - 1 && Self.isCredentialMetadata(wordsBySegment[index], after: parent(of: index))
     }
     if let credentialIndex, !isExempt(credentialIndex) {
       self = .credential
@@ -88,14 +88,14 @@ enum SecretName {
     }
   }
 
-  /// True if the name ends in a topic or has a credential.
+  /// True if the name alone is a reason to hide the value.
   var suggestsSecret: Bool { self == .credential || self == .topic }
 
   private static func isTopic(_ word: String) -> Bool {
     topicEndings.contains(where: word.hasSuffix) && !unrelatedWords.contains(word)
   }
 
-  private static func describesCredential(_ words: [String], after parent: String) -> Bool {
+  private static func isCredentialMetadata(_ words: [String], after parent: String) -> Bool {
     guard let first = words.first, let last = words.last else { return false }
     if locations.contains(last) { return !isSecretAddress(words, after: parent) }
     let isTokenCount =
@@ -108,7 +108,7 @@ enum SecretName {
     addresses.contains(words.last ?? "") && (words + [parent]).contains { $0.hasSuffix("webhook") || $0 == "secret" }
   }
 
-  private static func namesCredential(_ segment: ArraySlice<UInt8>, words: [String], after parent: String) -> Bool {
+  private static func isCredentialName(_ segment: ArraySlice<UInt8>, words: [String], after parent: String) -> Bool {
     if words == ["private"] || words == ["webhooks"] || isSecretAddress(words, after: parent) { return true }
     if !maySuggestSecret(segment) || unrelatedWords.contains(words.joined()) { return false }
     return zip([parent] + words, words).contains { previous, word in
@@ -124,12 +124,12 @@ enum SecretName {
 
   /// Splits at punctuation and digits, and before a capital letter that follows a small one.
   private static func words(in name: ArraySlice<UInt8>) -> [String] {
-    let small = UInt8(ascii: "a")...UInt8(ascii: "z")
+    let lowercase = UInt8(ascii: "a")...UInt8(ascii: "z")
     let capital = UInt8(ascii: "A")...UInt8(ascii: "Z")
     var words: [[UInt8]] = [[]]
     for (previous, byte) in zip([0] + name, name) {
-      let isLetter = small.contains(byte) || capital.contains(byte)
-      if !isLetter || (capital.contains(byte) && small.contains(previous)) { words.append([]) }
+      let isLetter = lowercase.contains(byte) || capital.contains(byte)
+      if !isLetter || (capital.contains(byte) && lowercase.contains(previous)) { words.append([]) }
       if isLetter { words[words.count - 1].append(byte) }
     }
     return words.filter { !$0.isEmpty }.map { String(decoding: $0, as: UTF8.self).lowercased() }

@@ -3,7 +3,7 @@ import ShellLanguage
 
 /// Decides which values previews and errors hide. `--show-secrets` and the session's marks override ``Secrets``.
 ///
-/// In each method, `needed` is the minimum evidence for hiding a value. An empty value is never hidden.
+/// In each method, `minimum` is the weakest evidence that hides a value. An empty value is never hidden.
 package struct SecretPolicy: Sendable {
   private let showsSecrets: Bool
   private let marks: SecretMarks
@@ -13,20 +13,20 @@ package struct SecretPolicy: Sendable {
     self.marks = marks
   }
 
-  package func hides(_ value: Data, named name: some Collection<UInt8>, on needed: SecretEvidence = .appearance)
+  package func hides(_ value: Data, named name: some Collection<UInt8>, on minimum: SecretEvidence = .appearance)
     -> Bool
   {
-    isSecret(value, named: name, on: needed) || isReplacedSecret(value, named: name, on: needed)
+    isSecret(value, named: name, on: minimum) || mayHoldOldSecret(value, named: name, on: minimum)
   }
 
   /// Returns which sides of a change to hide. If either side is a secret, both are hidden unless they are empty.
-  package func hiddenSides(from old: Data?, to new: Data?, named key: Data, on needed: SecretEvidence = .appearance)
+  package func hiddenSides(from old: Data?, to new: Data?, named key: Data, on minimum: SecretEvidence = .appearance)
     -> (old: Bool, new: Bool)
   {
-    let hasSecret = [old, new].contains { isSecret($0 ?? Data(), named: key, on: needed) }
+    let hasSecret = [old, new].contains { isSecret($0 ?? Data(), named: key, on: minimum) }
     func isHidden(_ value: Data?) -> Bool {
       guard let value, !value.isEmpty else { return false }
-      return hasSecret || isReplacedSecret(value, named: key, on: needed)
+      return hasSecret || mayHoldOldSecret(value, named: key, on: minimum)
     }
     return (isHidden(old), isHidden(new))
   }
@@ -38,39 +38,40 @@ package struct SecretPolicy: Sendable {
 
   /// The evidence from the session's earlier writes and copies, as opposed to the value's own name and content.
   package func markedEvidence(for value: Data, named name: some Collection<UInt8>) -> SecretEvidence {
-    let inherited = max(marks.inheritedEvidence(for: value, at: name), marks.evidence(forReplaced: value, at: name))
-    // Inherited evidence is capped at `.name`. Stronger evidence would change the output of `set` and `rm` in scripts.
+    let inherited = max(
+      marks.inheritedEvidence(for: value, at: name), marks.evidenceFromEmptySecrets(for: value, at: name))
+    // Cap inherited evidence at `.name`, because anything more would change the output of `set` and `rm` in scripts.
     return max(marks.evidence(at: name), min(inherited, .name))
   }
 
   /// The changed fields of a hidden value, with secrets masked. Returns nil if the whole change must stay hidden.
   ///
   /// A deleted or copied document lists no fields, because it may have passwords that etch doesn't recognise.
-  package func changedFields(from old: Data?, to new: Data?, named key: Data, on needed: SecretEvidence = .appearance)
+  package func changedFields(from old: Data?, to new: Data?, named key: Data, on minimum: SecretEvidence = .appearance)
     -> MaskedFields?
   {
     guard let new, !Secrets.isSecretName(key), !marks.isCopy(new, at: Array(key)),
-      marks.inheritedEvidence(for: new, at: key) < needed, !isReplacedSecret(new, named: key, on: needed)
+      marks.inheritedEvidence(for: new, at: key) < minimum, !mayHoldOldSecret(new, named: key, on: minimum)
     else { return nil }
-    var inserted = marks.secrets(at: Array(key), on: needed)
-    if inserted.isEmpty, marks.evidence(at: key) >= needed { return nil }  // Marked, but no specific secrets are known.
+    var inserted = marks.secrets(at: Array(key), withAtLeast: minimum)
+    if inserted.isEmpty, marks.evidence(at: key) >= minimum { return nil }  // The whole value is marked.
     if let old {
-      guard marks.inheritedEvidence(for: old, at: key) < needed else { return nil }
+      guard marks.inheritedEvidence(for: old, at: key) < minimum else { return nil }
       // Pass on the empty secret, so that `MaskedFields` hides the old fields that may have held the real one.
-      if isReplacedSecret(old, named: key, on: needed) { inserted.append([]) }
+      if mayHoldOldSecret(old, named: key, on: minimum) { inserted.append([]) }
     }
     return MaskedFields(from: old, to: new, named: key, inserted: inserted)
   }
 
-  private func isSecret(_ value: Data, named name: some Collection<UInt8>, on needed: SecretEvidence) -> Bool {
+  private func isSecret(_ value: Data, named name: some Collection<UInt8>, on minimum: SecretEvidence) -> Bool {
     if showsSecrets || value.isEmpty { return false }
-    if marks.evidence(at: name) >= needed || marks.inheritedEvidence(for: value, at: name) >= needed { return true }
-    if needed == .appearance { return Secrets.isSecret(value, named: name) }
-    return Secrets.evidence(for: value, named: name) >= needed
+    if marks.evidence(at: name) >= minimum || marks.inheritedEvidence(for: value, at: name) >= minimum { return true }
+    if minimum == .appearance { return Secrets.isSecret(value, named: name) }
+    return Secrets.evidence(for: value, named: name) >= minimum
   }
 
   /// True if a secret variable was empty when it was written to this key, and `value` may hold the real secret.
-  private func isReplacedSecret(_ value: Data, named name: some Collection<UInt8>, on needed: SecretEvidence) -> Bool {
-    !showsSecrets && !value.isEmpty && marks.evidence(forReplaced: value, at: name) >= needed
+  private func mayHoldOldSecret(_ value: Data, named name: some Collection<UInt8>, on minimum: SecretEvidence) -> Bool {
+    !showsSecrets && !value.isEmpty && marks.evidenceFromEmptySecrets(for: value, at: name) >= minimum
   }
 }

@@ -16,7 +16,7 @@ package enum Secrets {
   /// Indexed by byte: whether the byte separates names and values.
   private static let isSeparator = (UInt8.min...UInt8.max).map { " \t\r\n\"'\\=:,;&?<>{}[]()".utf8.contains($0) }
   private static let shortestToken = 12
-  private static let publicKeyHeads = [
+  private static let publicKeyPrefixes = [
     "-----BEGIN CERTIFICATE", "-----BEGIN PUBLIC KEY", "ssh-rsa ", "ssh-ed25519 ", "ecdsa-sha2-",
   ]
 
@@ -97,7 +97,7 @@ package enum Secrets {
     if hasSecretName, hasToken, !bytes.trimmed.contains(UInt8(ascii: "\n")) { return .name }
     let pieces = bytes.split { $0 <= UInt8(ascii: " ") || $0 == UInt8(ascii: "\"") }
     let hasMarker = bytes.withUnsafeBytes { markers.contains(where: $0.contains(text:)) }
-    if hasMarker || pieces.contains(where: hasAccount) { return .content }
+    if hasMarker || pieces.contains(where: hasURLUserInfo) { return .content }
     if hasToken { return max(.token, evidence(inAssignmentsOf: bytes)) }
     let head = String(decoding: Array(pieces.prefix(headLength).joined(separator: " ".utf8)), as: UTF8.self)
     let looksGenerated = name != .identifier && hasGeneratedToken(head.prefix(headLength))
@@ -128,13 +128,13 @@ package enum Secrets {
       let line = text[next.startIndex...].prefix(headLength).prefix { $0 != UInt8(ascii: "\n") }
       let value = line.prefix { !"\"',;&<}".utf8.contains($0) }
       if name == .credential, assigns(gap), !endsValue(line[value.endIndex...]) { return .content }
-      // In `auth:8080`, the name is that of a host.
+      // Apply the weaker rule of `.withinTopic` to `auth:8080`, which may be a host and a port.
       let mayBeHost = name == .topic && gap.elementsEqual(":".utf8)
       guard mayBeCredential(value, mayBeHost ? .withinTopic : name) else { continue }
-      // Attributes can come between an element's name and its value.
+      // Count an XML element as an assignment, because attributes can separate its name from its value.
       let isElement = name == .credential && text[..<token.startIndex].last == UInt8(ascii: "<")
       if assigns(gap) || isElement { return .content }
-      // As in nginx's `proxy_pass http://backend`.
+      // Ignore a directive such as nginx's `proxy_pass http://backend`.
       let forwardsToURL = token.contains("_pass".utf8) && text[next.endIndex...].starts(with: "://".utf8)
       if !forwardsToURL { found = .appearance }
     }
@@ -152,7 +152,7 @@ package enum Secrets {
       let withPunctuation = text[next.startIndex...].prefix(headLength).prefix { !" \t\r\n\"'".utf8.contains($0) }
       found += [next, withPunctuation].filter { mayBeCredential($0, name) }
     }
-    for piece in text.split(whereSeparator: { $0 <= UInt8(ascii: " ") }) where hasAccount(piece) {
+    for piece in text.split(whereSeparator: { $0 <= UInt8(ascii: " ") }) where hasURLUserInfo(piece) {
       let account = piece[(piece.firstRange(of: "://".utf8)?.upperBound ?? piece.startIndex)...]
       let rest = account.drop { $0 != UInt8(ascii: ":") }.dropFirst()
       if let end = rest.lastIndex(of: UInt8(ascii: "@")) { found.append(rest[..<end]) }
@@ -185,7 +185,7 @@ package enum Secrets {
   }
 
   /// True for `postgres://joe:x@host` and `joe:x@tcp(host)/db`, but not for the image `shop:1.5@sha256:…`.
-  private static func hasAccount(_ text: ArraySlice<UInt8>) -> Bool {
+  private static func hasURLUserInfo(_ text: ArraySlice<UInt8>) -> Bool {
     let rest = text.drop { $0 != UInt8(ascii: ":") }.drop { $0 != UInt8(ascii: "@") }
     return !rest.isEmpty && (!rest.starts(with: "@sha256:".utf8) || rest.dropFirst().contains(UInt8(ascii: "@")))
   }
@@ -203,9 +203,10 @@ package enum Secrets {
       // Fewer than 60% of the characters belong to lowercase words.
       return inWords * 5 < run.count * 3
     }
-    return hasToken && !publicKeyHeads.contains { text.starts(with: $0.utf8) }
+    return hasToken && !publicKeyPrefixes.contains { text.starts(with: $0.utf8) }
   }
 
+  /// Unlike `hasRandomToken`, this also matches hashes, UUIDs and shorter mixed-case passwords.
   static func hasGeneratedToken(_ text: Substring) -> Bool {
     // Bytes are much faster to split than characters, and rule out most prose.
     guard Array(text.utf8).split(separator: UInt8(ascii: " ")).contains(where: { $0.count >= shortestToken }) else {

@@ -14,7 +14,7 @@ package struct ValueChange {
   /// A run of text with its SGR style.
   private typealias Piece = (text: String, style: String)
 
-  private static let partsMax = 12
+  private static let maxParts = 12
 
   /// One part for each changed field or line.
   private var parts: [[Piece]] = []
@@ -36,12 +36,12 @@ package struct ValueChange {
     }
     if old == new {
       notes = ["value unchanged"]
-    } else if let structured, let before = StructuredValue(old), compare(before, structured) {
+    } else if let structured, let before = StructuredValue(old), describeChangedFields(before, structured) {
       if case .yaml = structured, Self.comments(in: old) != Self.comments(in: new) {
         notes.append("comments also changed")
       }
     } else {
-      compareText(old, new)
+      describeChangedText(old, new)
     }
   }
 
@@ -57,7 +57,7 @@ package struct ValueChange {
     func fits(_ line: String) -> Bool { !line.contains("\n") && line.withoutColors.columnCount <= width }
     func painted(_ part: [Piece]) -> String { part.map { $1.isEmpty ? $0 : style.paint($0, $1) }.joined() }
     func withNote(_ line: String) -> String { notes.isEmpty ? line : "\(line)  \(note)" }
-    let shownCount = parts.count > Self.partsMax ? Self.partsMax - 1 : parts.count  // Leaves a line for "… and N more".
+    let shownCount = parts.count > Self.maxParts ? Self.maxParts - 1 : parts.count  // Leaves a line for "… and N more".
     let shown = parts.prefix(shownCount).map(painted)
     let line = withNote(head + (shown.isEmpty ? "" : " " + shown.joined(separator: ", ")) + tail)
     if joinsParts, shown.count == parts.count, fits(line) { return [line] }
@@ -95,7 +95,7 @@ package struct ValueChange {
   // MARK: Fields
 
   /// Fills `parts` and `notes` from the changed fields. Returns false if the values must be compared as text instead.
-  private mutating func compare(_ old: StructuredValue, _ new: StructuredValue) -> Bool {
+  private mutating func describeChangedFields(_ old: StructuredValue, _ new: StructuredValue) -> Bool {
     guard old.document.repeatedMember == nil, new.document.repeatedMember == nil else { return false }
     var fields: [FieldChange]
     if case (.kubernetes(let old), .kubernetes(let new)) = (old, new) {
@@ -156,7 +156,7 @@ package struct ValueChange {
 
   // MARK: Text
 
-  private mutating func compareText(_ old: Data, _ new: Data) {
+  private mutating func describeChangedText(_ old: Data, _ new: Data) {
     if EncryptedValue(new) != nil { return describe(new, nil, isNew: false) }
     // Protobuf of unknown type is compared by its numbered fields, unless those look the same.
     var texts = [old, new].map { style.decodes && FragileForm(of: $0) == .protobuf ? Data(readable($0).utf8) : $0 }

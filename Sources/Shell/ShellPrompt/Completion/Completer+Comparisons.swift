@@ -48,7 +48,7 @@ extension Completer {
       replacing: open..<head.count, candidates: candidates, isPartial: matches.isPartial, failure: matches.failure,
       note: matches.note)
     // Take the common prefix before quoting, so that it cannot end inside an escape sequence.
-    if let start = Self.commonStart(of: matches.words) {
+    if let start = Self.commonPrefixText(of: matches.words) {
       completion.shared = String(GoValue.quoted(start).dropLast())
     }
     return completion

@@ -55,8 +55,8 @@ extension Completer {
     let listed = query.found
     // A truncated list doesn't show what all the keys have in common, so ask etcd how much Tab can safely insert.
     if listed.hasMore, kind != .locks, line?.isInsideWord != true {
-      let start = await commonStart(ofAllKeys: typed, listed: listed.words)
-      query.update { $0.certainStart = start }
+      let start = await commonPrefixOfAllKeys(startingWith: typed, listed: listed.words)
+      query.update { $0.prefixOfAllWords = start }
     }
     if listed.hasMore || !listed.words.isEmpty { return }
     if let line, let matches = try await names(afterPatternIn: line) { return query.update { $0 = matches } }

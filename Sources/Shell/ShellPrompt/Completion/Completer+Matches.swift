@@ -14,7 +14,7 @@ extension Completer {
     /// The number of keys that an inexact search had read, if it stopped at its limit.
     var stoppedAfter: Int64?
     /// The text with which all words begin, even those that are missing from the list.
-    var certainStart: [UInt8]?
+    var prefixOfAllWords: [UInt8]?
 
     /// How a word is compared with the typed text.
     enum Rule: Sendable {
@@ -34,10 +34,10 @@ extension Completer {
       /// The key or file that the word names, from which its label is taken.
       var path: [UInt8]?
       var preview: Candidate.Preview?
-      /// The text to insert, if the word contains a pattern or a revision.
+      /// Already quoted text that is inserted instead of `bytes`. Set if the word contains a pattern or a revision.
       var source: String?
       /// True if the word already ends with the text after the cursor.
-      var hasRest = false
+      var includesTextAfterCursor = false
 
       var insertion: String {
         if let source { return source }
@@ -63,7 +63,7 @@ extension Completer {
       /// Joins the word with the text after the cursor. Returns nil unless the word ends in that text's first segment.
       /// For example, with the cursor at `/a|p/port`, the word `/app/` becomes `/app/port`.
       fileprivate func fitted(to line: TypedLine) -> Word? {
-        if hasRest { return self }
+        if includesTextAfterCursor { return self }
         let slash = DirectoryPath.separator
         var segment = line.rest[...]
         if path != nil, let end = line.rest.firstIndex(of: slash) { segment = line.rest[...end] }

@@ -30,7 +30,7 @@ extension Completer {
         // A trailing slash means a directory, unless the slash is quoted.
         let isKey = name.last == Self.separator ? line.endsQuoted : isEntireKey
         var word = Matches.Word(path: line.typed + name, isWhole: isKey)
-        word.hasRest = true
+        word.includesTextAfterCursor = true
         words.append(word)
       }
     }
@@ -82,7 +82,7 @@ extension Completer {
   ///
   /// Asking etcd for the last key would make it read them all. Instead, for each byte that the listed keys share, a
   /// request counts the keys that have a greater byte there. The prefix ends at the first count that is not zero.
-  func commonStart(ofAllKeys typed: [UInt8], listed: [Matches.Word]) async -> [UInt8]? {
+  func commonPrefixOfAllKeys(startingWith typed: [UInt8], listed: [Matches.Word]) async -> [UInt8]? {
     let viewpoint = session.viewpoint
     let start = Self.commonPrefix(of: listed.map { $0.bytes[...] }).prefix(typed.count + KeyLister.limit)
     guard start.count > typed.count else { return nil }

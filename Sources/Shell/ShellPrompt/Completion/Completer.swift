@@ -81,7 +81,7 @@ final class Completer: Sendable {
         suffix = " "
       }
     }
-    // The requests that `txn` asks for are split as in etcdctl, which knows quotes but no backslashes.
+    // Avoid backslash escapes in the request lines of `txn`, which follow etcdctl's rules and need quotes instead.
     let takesEscapes = session.transactionPart == nil
     let quote = OpenQuote(in: line, typed, cursor: cursor)
     let areAllQuotable = matches.words.allSatisfy { $0.source == nil }  // Patterns and revisions are inserted verbatim.
@@ -107,9 +107,9 @@ final class Completer: Sendable {
     completion.isWorthWaitingFor = session.outage == nil
     if !typed.closesQuote, areAllQuotable { completion.openQuote = quote?.mark }
     if let quote {
-      completion.shared = Self.sharedStart(of: matches).map { quote.open(flag.utf8 + $0) } ?? ""
+      completion.shared = Self.insertablePrefix(of: matches).map { quote.open(flag.utf8 + $0) } ?? ""
     } else if matches.words.allSatisfy({ $0.path != nil }) {
-      completion.shared = Self.sharedStart(of: matches).map { flag + ($0.isEmpty ? "" : Quoting.name($0)) }
+      completion.shared = Self.insertablePrefix(of: matches).map { flag + ($0.isEmpty ? "" : Quoting.name($0)) }
     }
     let hasUnsupportedEscape = !takesEscapes && (completion.shared ?? "").contains("\\")
     if typed.isInsideWord || hasUnsupportedEscape { completion.shared = "" }
@@ -121,7 +121,7 @@ final class Completer: Sendable {
     guard line.isBare else { return false }
     guard let first = line.typed.first else { return line.rest.first == UInt8(ascii: "-") }
     switch expectation {
-    case .command, .member, .flag: return first != DirectoryPath.separator && !line.rest.contains(UInt8(ascii: "="))
+    case .command, .subcommand, .flag: return first != DirectoryPath.separator && !line.rest.contains(UInt8(ascii: "="))
     default: return false
     }
   }
@@ -147,17 +147,19 @@ final class Completer: Sendable {
   }
 
   /// The common prefix that Tab inserts for several words. It is unquoted, so it cannot end inside an escape sequence.
-  private static func sharedStart(of matches: Matches) -> [UInt8]? {
+  private static func insertablePrefix(of matches: Matches) -> [UInt8]? {
     let isComplete = !matches.hasMore && matches.note == nil
-    guard matches.words.allSatisfy({ $0.source == nil }), isComplete || matches.certainStart != nil else { return nil }
-    var start = matches.certainStart ?? Array(commonPrefix(of: matches.words.map { $0.bytes[...] }))
+    guard matches.words.allSatisfy({ $0.source == nil }), isComplete || matches.prefixOfAllWords != nil else {
+      return nil
+    }
+    var start = matches.prefixOfAllWords ?? Array(commonPrefix(of: matches.words.map { $0.bytes[...] }))
     // Don't end in the middle of a UTF-8 sequence.
     while let last = start.last, last >= 0x80, String(validating: start, as: UTF8.self) == nil { start.removeLast() }
     return start
   }
 
   /// Returns the common prefix of two or more words, or nil if it is not valid UTF-8.
-  static func commonStart(of words: [Matches.Word]) -> String? {
+  static func commonPrefixText(of words: [Matches.Word]) -> String? {
     guard words.count > 1 else { return nil }
     return String(validating: commonPrefix(of: words.map { $0.bytes[...] }), as: UTF8.self)
   }
@@ -176,7 +178,7 @@ final class Completer: Sendable {
     // At the prompt, a path on its own reads the key.
     case .command where line.typed.first == DirectoryPath.separator: return await names(.keys, in: line)
     case .command: return commands(line.typed)
-    case .member(let family): return Matches(words: family.map { .init($0.subcommandName, $0.summary) })
+    case .subcommand(let family): return Matches(words: family.map { .init($0.subcommandName, $0.summary) })
     case .flag(let command): return line.isBare ? flags(of: command, line.typed) : Matches()
     case .flagValue(let flag, _):
       switch flag.kind {
@@ -249,7 +251,7 @@ final class Completer: Sendable {
   }
 
   private func flags(of command: Command, _ typed: [UInt8]) -> Matches {
-    // A shorthand such as `-r` is complete, and must not turn into another flag.
+    // Offer nothing for a shorthand such as `-r`, which is complete and must not turn into another flag.
     guard "--".utf8.starts(with: typed.prefix(2)) else { return Matches() }
     let all = command.flags + GlobalFlags.everywhere
     let flags = NameMatcher.best(of: all, for: typed.dropFirst(2)) { Array($0.name.utf8) }

@@ -8,7 +8,7 @@ import Synchronization
 final class CompletionQuery: Sendable {
   private struct State {
     var found = Completer.Matches()
-    var end: ContinuousClock.Instant?
+    var finishedAt: ContinuousClock.Instant?
     var task: Task<Void, Never>?
     var timers: [Task<Void, any Error>] = []  // One per waiting caller. Cancelling a timer wakes its caller early.
   }
@@ -31,7 +31,7 @@ final class CompletionQuery: Sendable {
           $0.failure = Self.text(of: ShellError(any: error))
         }
       }
-      end()
+      finish()
     }
     state.withLock { $0.task = task }
   }
@@ -41,16 +41,16 @@ final class CompletionQuery: Sendable {
   var found: Completer.Matches { state.withLock { $0.found } }
 
   /// True while the query is running, or its results are recent enough to reuse.
-  var isCurrent: Bool { state.withLock { $0.end.map { .now - $0 < Self.cacheLifetime } ?? true } }
+  var isCurrent: Bool { state.withLock { $0.finishedAt.map { .now - $0 < Self.cacheLifetime } ?? true } }
 
   /// Returns the results when all have arrived, or when the time is up.
   func answer(within timeout: Duration) async -> Completer.Matches {
     let timer = Task { try await Task.sleep(for: timeout) }
-    state.withLock { if $0.end == nil { $0.timers.append(timer) } else { timer.cancel() } }
+    state.withLock { if $0.finishedAt == nil { $0.timers.append(timer) } else { timer.cancel() } }
     _ = await timer.result
     return state.withLock { state in
       var found = state.found
-      if state.end == nil {
+      if state.finishedAt == nil {
         found.hasMore = true
         found.isPartial = true
       }
@@ -65,9 +65,9 @@ final class CompletionQuery: Sendable {
     return "cannot complete: \(reason)" + (error.cause.map { "; \($0)" } ?? "")
   }
 
-  private func end() {
+  private func finish() {
     state.withLock { state in
-      state.end = .now
+      state.finishedAt = .now
       for timer in state.timers { timer.cancel() }
     }
   }

@@ -7,7 +7,7 @@ enum Expectation: Sendable {
   /// The first word of a command.
   case command
   /// The second word of a command such as `lease …`.
-  case member(ofFamily: [Command])
+  case subcommand(ofFamily: [Command])
   case flag(of: Command)
   /// The value of a flag. `prefix` is the part before it in the same word, `--order=`.
   case flagValue(Flag, prefix: String)
@@ -38,7 +38,7 @@ extension CommandTable {
   func expectation(for role: WordRole, typed: [UInt8]) -> Expectation {
     switch role {
     case .command: .command
-    case .subcommand(let family): .member(ofFamily: family)
+    case .subcommand(let family): .subcommand(ofFamily: family)
     case .argument(let command, let words): expectation(of: command, after: words, typed: typed)
     case .unknown: .nothing
     }

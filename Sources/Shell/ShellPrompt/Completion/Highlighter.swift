@@ -55,7 +55,7 @@ struct Highlighter: Sendable {
       }
       if !variables.values.isEmpty { paintVariables(of: words, in: line, &styles) }
     }
-    return Self.joined(styles)
+    return Self.mergedRuns(styles)
   }
 
   /// Colours the variables in etch's own words. Text for the system shell may use variables that etch doesn't know.
@@ -118,7 +118,7 @@ struct Highlighter: Sendable {
 
   /// Returns the style of a command name, keyword or flag, or nil for a word that stays plain.
   private func style(of word: Word, after words: ArraySlice<Word>, isBeingTyped: Bool) -> String? {
-    func style(_ isKnown: Bool, among names: [String]) -> String? {
+    func nameStyle(isKnown: Bool, among names: [String]) -> String? {
       if isKnown { return Style.command }
       return isBeingTyped && names.contains { $0.hasPrefix(word.text.lowercased()) } ? nil : Style.bad
     }
@@ -134,20 +134,20 @@ struct Highlighter: Sendable {
       if word.looksLikeFlag { return nil }
       let otherNames = settings.aliases.keys + Translator.firstWords
       let isKnown = otherNames.contains(word.text) || table.beginsCommand(word.text)
-      return style(isKnown, among: otherNames + table.commands.flatMap { [$0.name] + $0.aliases })
-    case .member(let family):
+      return nameStyle(isKnown: isKnown, among: otherNames + table.commands.flatMap { [$0.name] + $0.aliases })
+    case .subcommand(let family):
       let first = String(family[0].name.prefix { $0 != " " })
       if table[first] != nil { return nil }  // The first word is a command by itself, so this may be its argument.
       let isKnown = table["\(first) \(table.canonicalSecondWord(word.text, first))"] != nil
-      return style(isKnown, among: family.map { String($0.name.dropFirst(first.count + 1)) })
+      return nameStyle(isKnown: isKnown, among: family.map { String($0.name.dropFirst(first.count + 1)) })
     case .flag(let command):
       guard command.takesAsFlag(word), word.text != "--" else { return nil }
       return isFlag(word, of: command, isBeingTyped: isBeingTyped) ? Style.flag : Style.bad
     case .keyword(Comparison.signs): return nil
-    case .keyword(let names): return style(names.contains(word.text), among: names)
+    case .keyword(let names): return nameStyle(isKnown: names.contains(word.text), among: names)
     case .parameter(let parameter, let command, _) where command.syntax == .requests:
       guard case .choice(let names) = parameter.kind else { return nil }
-      return style(names.contains(word.text), among: names)
+      return nameStyle(isKnown: names.contains(word.text), among: names)
     case .flagValue(_, let prefix): return prefix.isEmpty ? nil : Style.flag
     case .parameter, .comparison, .file, .nothing: return nil
     }
@@ -159,7 +159,7 @@ struct Highlighter: Sendable {
     return isBeingTyped && reader.flags.contains { "--\($0.name)".hasPrefix(word.text) }
   }
 
-  private static func joined(_ styles: [String]) -> [Highlight] {
+  private static func mergedRuns(_ styles: [String]) -> [Highlight] {
     var highlights: [Highlight] = []
     for (index, style) in styles.enumerated() where !style.isEmpty {
       if let last = highlights.last, last.style == style, last.range.upperBound == index {

@@ -32,7 +32,7 @@ struct Hinter: Sendable {
     switch translator.expectation(at: line) {
     case .command: return line.words.isEmpty ? nil : "<command>"
     case .flag, .file, .nothing: return nil
-    case .member(let family): return family.map(\.subcommandName).joined(separator: "|")
+    case .subcommand(let family): return family.map(\.subcommandName).joined(separator: "|")
     case .flagValue(let flag, _): return flag.placeholder
     case .keyword(let words): return words.joined(separator: "|")
     case .comparison: return "value(<key>) = <value>"

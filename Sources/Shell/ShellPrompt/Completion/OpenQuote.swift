@@ -16,7 +16,7 @@ struct OpenQuote {
     var tokenizer = Tokenizer(rule: .firstWordOnly)
     for index in source.indices {
       let wasQuoted = tokenizer.place == .quoted
-      guard tokenizer.accepts(source[index...index]) else { return nil }
+      guard tokenizer.feed(source[index...index]) else { return nil }
       guard !wasQuoted, tokenizer.place == .quoted, let word = tokenizer.unfinished?.typed else { continue }
       head = (String(decoding: source[...index], as: UTF8.self), word.bytes)
     }

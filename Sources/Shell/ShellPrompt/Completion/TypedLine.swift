@@ -40,7 +40,7 @@ struct TypedLine: Sendable {
     let line = Array(text.utf8)
     let head = line.prefix(cursor ?? line.count)
     var tokenizer = Tokenizer(rule: rule)
-    guard tokenizer.accepts(head), let unfinished = tokenizer.unfinished else { return nil }
+    guard tokenizer.feed(head), let unfinished = tokenizer.unfinished else { return nil }
     words = unfinished.words
     typed = unfinished.typed.bytes
     isBare = unfinished.typed.origin == .bare
@@ -62,7 +62,7 @@ struct TypedLine: Sendable {
     let cursor = end
     var tokenizer = tokenizer
     var openQuote = quote
-    while end < line.count, tokenizer.accepts(line[end...end]), tokenizer.place != .gap {
+    while end < line.count, tokenizer.feed(line[end...end]), tokenizer.place != .gap {
       openQuote = tokenizer.unfinished?.quote
       end += 1
     }
@@ -95,7 +95,7 @@ struct TypedLine: Sendable {
 
 extension Tokenizer {
   /// Reads more input, and returns false after an error.
-  mutating func accepts(_ bytes: ArraySlice<UInt8>) -> Bool {
+  mutating func feed(_ bytes: ArraySlice<UInt8>) -> Bool {
     var position = 0
     return bytes.withUnsafeBufferPointer { buffer in
       do {

@@ -72,7 +72,7 @@ struct ClusterMonitor: Sendable {
     var clusterID: UInt64 = 0
     var pollCount = 0
     var failover = session.failover?.url
-    let learning = Task { await session.learnMembers(through: etcd, every: pause) }
+    let memberDiscovery = Task { await session.learnMembers(through: etcd, every: pause) }
     if let user = session.node.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
       // Sample these before and after the poll, because either operation may start or end during it.
@@ -92,7 +92,7 @@ struct ClusterMonitor: Sendable {
       }
       if observation.clusterID != 0 { clusterID = observation.clusterID }
       recordNewest(of: observation.reached.map(\.revision))
-      show(notices.outage)
+      showOutage(notices.outage)
       observed(observation, connection)
       await session.follow(observation, of: connection)
       if session.connection != connection { break }
@@ -104,7 +104,7 @@ struct ClusterMonitor: Sendable {
       }
       try? await Task.sleep(for: pause)
     }
-    learning.cancel()
+    memberDiscovery.cancel()
     await etcd.close()
   }
 
@@ -150,7 +150,7 @@ struct ClusterMonitor: Sendable {
     return try? session.open(connection).etcd
   }
 
-  private func show(_ outage: String?) {
+  private func showOutage(_ outage: String?) {
     guard !Task.isCancelled, session.outage != outage else { return }
     session.outage = outage
     promptChanged()
@@ -165,7 +165,7 @@ struct ClusterMonitor: Sendable {
     do throws(EtcdError) {
       _ = try await etcd.memberList(MemberListRequest())
     } catch {
-      // Any other error arrived over a working connection.
+      // Count only `unavailable`, because any other error arrived over a working connection.
       if error.code == .unavailable { failure = error }
     }
     await etcd.close()

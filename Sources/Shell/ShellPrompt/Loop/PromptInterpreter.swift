@@ -35,7 +35,7 @@ struct PromptInterpreter: Sendable {
     let translator = session.translator
     let list = translator.translate(line)
     if list.count == 1 { return try await run(list[0]) }
-    // No part of a line with a mistake may run on its own.
+    // Check all commands first, so that a mistake in one keeps the whole line from running.
     if let mistake = list.first(where: { !translator.understands($0) }),
       case .failure(var error) = mistake.line.command
     {
@@ -47,7 +47,7 @@ struct PromptInterpreter: Sendable {
 
   /// Stops at the first failure, as pasted lines do. If a command needs approval, the whole list waits for it.
   private func run(_ list: [Translation]) async throws {
-    try list.forEach(checkSystemText)
+    try list.forEach(refuseMisplacedCommands)
     if list.contains(where: \.needsApproval) {
       throw Correction(
         list.map { $0.needsApproval ? $0.statement : $0.typed },
@@ -72,7 +72,7 @@ struct PromptInterpreter: Sendable {
       command.meaning = .command
       command.line = session.translator.translate(command: typed.original.replacingCommand(with: words)).line
     }
-    try checkSystemText(of: command)
+    try refuseMisplacedCommands(in: command)
     let mayBeFromRunbook = command.pasted != nil || !command.isChanged
     if mayBeFromRunbook { try await runbook.check(command.line, of: command.kind) }
     switch command.meaning {
@@ -161,7 +161,7 @@ struct PromptInterpreter: Sendable {
   }
 
   /// Refuses a line that would pass one of etch's commands, or a second client, to the system shell.
-  private func checkSystemText(of command: Translation) throws(ShellError) {
+  private func refuseMisplacedCommands(in command: Translation) throws(ShellError) {
     if command.pasted != nil { try runbook.refuseSecondClient(in: command.layers) }
     var layers = command.layers
     // etch itself runs `SOURCE | put KEY`, so check only SOURCE. A `put` with a value would ignore the pipe.

@@ -27,8 +27,8 @@ package struct PromptRunner {
   }
 
   /// - Parameter script: runs before ~/.etchrc, which may connect to another cluster. If it fails, no prompt opens.
-  package func run(on plain: Console, after script: [ScriptReader]) async -> Int32 {
-    guard LineEditor.isPossible() else { return await runWithoutEditor(on: plain, after: script) }
+  package func run(on plainConsole: Console, after script: [ScriptReader]) async -> Int32 {
+    guard LineEditor.isPossible() else { return await runWithoutEditor(on: plainConsole, after: script) }
     let interrupts = InterruptSource()
     // Set later, to break a cycle: the completer needs the session, which needs the editor, which needs the completer.
     let sharedCompleter = Mutex<Completer?>(nil)
@@ -48,11 +48,11 @@ package struct PromptRunner {
     }
     configuration.hinter = { line in currentSession().flatMap { Hinter(translator: $0.translator).hint(line) } }
     configuration.highlighter = { line in
-      guard let session = currentSession(), plain.isColored, session.settings.isColored else { return [] }
+      guard let session = currentSession(), plainConsole.isColored, session.settings.isColored else { return [] }
       return Highlighter(translator: session.translator).highlights(line)
     }
     configuration.lastWord = { Tokenizer.lastWord(of: $0, rule: rule) }
-    configuration.usesColor = plain.isColored
+    configuration.usesColor = plainConsole.isColored
     configuration.completer = { line, cursor in
       guard let completer = sharedCompleter.withLock({ $0 }) else {
         return Completion(replacing: cursor..<cursor, candidates: [])
@@ -63,11 +63,11 @@ package struct PromptRunner {
     do throws(LineEditor.Failure) {
       editor = try LineEditor(configuration)
     } catch {
-      plain.writeErrorLine("note: \(error.message)")
-      return await runWithoutEditor(on: plain, after: script)
+      plainConsole.writeErrorLine("note: \(error.message)")
+      return await runWithoutEditor(on: plainConsole, after: script)
     }
     let sink = PromptSink(editor: editor)
-    let console = Console(sink: sink, to: .terminal(isColored: plain.isColored))
+    let console = Console(sink: sink, to: .terminal(isColored: plainConsole.isColored))
     let input = PromptInput(sink: sink)
     let session = makeSession(console, input, configuration.historyFile)
     let completer = Completer(session: session)
@@ -80,7 +80,7 @@ package struct PromptRunner {
       return scriptStatus
     }
     await greet(session)
-    let style = TerminalStyle(color: plain.isColored)
+    let style = TerminalStyle(color: plainConsole.isColored)
     session.observeLab { event in
       if let notice = event.kind.notice { sink.announce(style.paint(notice, TerminalStyle.dim)) }
       sink.promptChanged()

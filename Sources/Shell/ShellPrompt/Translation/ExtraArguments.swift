@@ -15,7 +15,7 @@ enum ExtraArguments {
     let hasSeparator = arguments.contains { $0.endsInSemicolon || ["&&", "||", "&"].contains(where: $0.isKeyword) }
     guard arguments.count > 1, !hasSeparator else { return nil }
     let name = words[0].text.lowercased()
-    // Two arguments are a key and its value, or a range.
+    // Leave two arguments alone, because they are a key and its value, or a range.
     if arguments.count == 2, ["put", "set", "get", "del"].contains(name) { return nil }
     switch name {
     case "put", "set":

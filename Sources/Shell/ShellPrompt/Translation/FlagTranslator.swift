@@ -7,7 +7,7 @@ import Vocabulary
 /// Translates the flags of other tools in a command's words. Unknown flags are kept, so that the parser reports them.
 struct FlagTranslator {
   /// What one typed flag stands for in etch.
-  private struct Translation {
+  private struct TranslatedFlag {
     var words: [Word] = []
     /// True if the words belong directly after the command's name.
     var isFirstArgument = false
@@ -61,8 +61,8 @@ struct FlagTranslator {
 
   // MARK: The forms of a word
 
-  private func translations(of word: Word, after earlier: [Word], before later: ArraySlice<Word>) -> [Translation] {
-    let unchanged = [Translation(words: [word])]
+  private func translations(of word: Word, after earlier: [Word], before later: ArraySlice<Word>) -> [TranslatedFlag] {
+    let unchanged = [TranslatedFlag(words: [word])]
     guard word.looksLikeFlag else { return unchanged }
     if let format = outputFormat(word) { return [format] }
     if let flag = singleFlag(word, next: later.first) { return [flag] }
@@ -71,15 +71,16 @@ struct FlagTranslator {
   }
 
   /// Reads kubectl's `-ojson` in `grep`, whose own -o takes no value.
-  private func outputFormat(_ word: Word) -> Translation? {
+  private func outputFormat(_ word: Word) -> TranslatedFlag? {
     guard word.text.hasPrefix("-o"), command.flags.contains(where: { $0.shorthand == "o" }),
       let format = OutputFormat(rawValue: String(word.text.dropFirst(2).trimmingPrefix("=")))
     else { return nil }
-    return Translation(words: [Word(Self.formatFlag), Word(format.rawValue)], reason: "etch uses `-w` instead of `-o`")
+    return TranslatedFlag(
+      words: [Word(Self.formatFlag), Word(format.rawValue)], reason: "etch uses `-w` instead of `-o`")
   }
 
   /// Reads `-x`, `--name` or Go's `-name`, with an optional `=VALUE`.
-  private func singleFlag(_ word: Word, next: Word?) -> Translation? {
+  private func singleFlag(_ word: Word, next: Word?) -> TranslatedFlag? {
     let name = String(word.text.prefix { $0 != "=" })
     let value = word.bytes.firstIndex(of: UInt8(ascii: "=")).map { word.part($0 + 1..<word.bytes.count) }
     let longNames = reader.flags.map { "--\($0.name)" }
@@ -96,16 +97,16 @@ struct FlagTranslator {
   }
 
   /// Reads the number in `git log -3 KEY`. After a key, it is a relative revision.
-  private func logLimit(_ word: Word, after earlier: [Word]) -> Translation? {
+  private func logLimit(_ word: Word, after earlier: [Word]) -> TranslatedFlag? {
     let followsKey = earlier.dropFirst().contains { !$0.looksLikeFlag && !$0.bytes.isEmpty }
     guard command.name == "log", !followsKey, UInt(word.text.dropFirst()) != nil else { return nil }
     return foreignFlag("-n", value: word.part(1..<word.bytes.count), next: nil)
   }
 
   /// Reads `-laR` and `-n5`, either completely or not at all.
-  private func combinedShorthands(_ word: Word, before later: ArraySlice<Word>) -> [Translation]? {
+  private func combinedShorthands(_ word: Word, before later: ArraySlice<Word>) -> [TranslatedFlag]? {
     guard word.bytes.count <= Self.combinedFlagLimit else { return nil }
-    var result: [Translation] = []
+    var result: [TranslatedFlag] = []
     var unread = later
     for index in word.bytes.indices.dropFirst() {
       let name = "-\(Unicode.Scalar(word.bytes[index]))"
@@ -127,28 +128,28 @@ struct FlagTranslator {
 
   // MARK: The meanings of a flag. Its `value` is in the same word, and `next` is the following word.
 
-  private func anyFlag(_ name: String, value: Word?, next: Word?) -> Translation? {
+  private func anyFlag(_ name: String, value: Word?, next: Word?) -> TranslatedFlag? {
     foreignFlag(name, value: value, next: next) ?? ownFlag(name, value: value, next: next)
   }
 
-  /// Reads the -w in `grep -w port`, but not in `grep -w json port`.
-  private func otherMeaningOfFormatFlag(_ name: String, next: Word?) -> Translation? {
+  /// Translates a -w that does not select a format: as in `grep -w port`, but not `grep -w json port`.
+  private func otherMeaningOfFormatFlag(_ name: String, next: Word?) -> TranslatedFlag? {
     guard name == Self.formatFlag, OutputFormat(rawValue: next?.text.lowercased() ?? "") == nil,
       let spelling = spellings.first(where: { $0.names.contains(name) })
     else { return nil }
     return translation(of: name, by: spelling)
   }
 
-  private func ownFlag(_ name: String, value: Word?, next: Word?) -> Translation? {
+  private func ownFlag(_ name: String, value: Word?, next: Word?) -> TranslatedFlag? {
     guard name.count == 2 || name.hasPrefix("--"), let flag = reader.lastFlag(in: Word(name))?.flag else { return nil }
     let takesValue = flag.kind != .bool
-    if let value { return takesValue ? Translation(words: [Word(name), value]) : nil }
-    if takesValue, let next { return Translation(words: [Word(name), next], usesNextWord: true) }
-    return Translation(words: [Word(name)])
+    if let value { return takesValue ? TranslatedFlag(words: [Word(name), value]) : nil }
+    if takesValue, let next { return TranslatedFlag(words: [Word(name), next], usesNextWord: true) }
+    return TranslatedFlag(words: [Word(name)])
   }
 
   /// Translates another tool's flag. Spellings list it as `-x` (no value), `-x=` (any value) or `-x=VALUE`.
-  private func foreignFlag(_ name: String, value: Word?, next: Word?) -> Translation? {
+  private func foreignFlag(_ name: String, value: Word?, next: Word?) -> TranslatedFlag? {
     let isOwnShorthand = command.flags.contains { flag in flag.shorthand.map { "-\($0)" } == name }
     if isOwnShorthand { return nil }
     for spelling in spellings {
@@ -166,15 +167,15 @@ struct FlagTranslator {
   }
 
   /// Applies a spelling's replacement. Returns nil if the flag has no equivalent in etch.
-  private func translation(of name: String, by spelling: FlagSpelling, values: [Word] = []) -> Translation? {
+  private func translation(of name: String, by spelling: FlagSpelling, values: [Word] = []) -> TranslatedFlag? {
     func words(in text: String) -> [Word] { text.split(separator: " ").map { Word(String($0)) } + values }
     switch spelling.replacement {
     case .advice, .resembles: return nil
-    case .ignored: return Translation(reason: "this command does not take \(name) in etch")
+    case .ignored: return TranslatedFlag(reason: "this command does not take \(name) in etch")
     case .flags(let text):
-      return Translation(words: words(in: text), reason: "etch uses `\(text)` instead of `\(name)`")
+      return TranslatedFlag(words: words(in: text), reason: "etch uses `\(text)` instead of `\(name)`")
     case .firstArgument(let flags):
-      return Translation(
+      return TranslatedFlag(
         words: words(in: flags), isFirstArgument: true, reason: "etch takes the value of \(name) as the first argument")
     }
   }

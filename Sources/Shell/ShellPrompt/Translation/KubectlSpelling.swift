@@ -58,7 +58,7 @@ enum KubectlSpelling {
   }
 
   static func translate(_ words: [Word]) -> Rewrite? {
-    // For `log deploy web -n shop`, find the key as for `get`, and restore the command. A numeric `-n` is no namespace.
+    // Translate `log deploy web -n shop` as a `get`, then put `log` back. Skip `-n 5`, which is a count.
     let endsWithNamespace = words.count == 5 && words[3].text == "-n" && Int(words[4].text) == nil
     if endsWithNamespace, ["log", "watch", "diff", "edit", "revert"].contains(words[0].text),
       var rewrite = translate([Word("get")] + words.dropFirst())

@@ -3,7 +3,7 @@ import ShellCore
 import ShellLanguage
 
 extension Session {
-  /// If a script fails at syntax that only the prompt accepts, adds the lines or the setting to use to the error.
+  /// Adds a remedy to the error if a script used syntax that only the prompt accepts.
   package func addingScriptSpelling(of statement: Statement, to error: ShellError) -> ShellError {
     let line = line(statement)
     var advised = error

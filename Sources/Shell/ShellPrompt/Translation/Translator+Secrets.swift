@@ -16,7 +16,7 @@ extension Translator {
       if !finder.secrets(in: command.statement.words).isEmpty { return true }
       // In `get K | jq … | put K`, the new value is in the program's arguments, so check it as a system shell line.
       if command.pipedPut != nil, finder.holdsSecret("!" + command.statement.text) { return true }
-      // In `cd /secrets && put db x`, the directory makes the value a secret.
+      // Follow `cd`, because in `cd /secrets && put db x` the directory makes the value a secret.
       if command.typed.words[0].text == "cd" {
         finder.directory += command.typed.words.dropFirst().flatMap { $0.bytes + "/".utf8 }
       }

@@ -111,7 +111,7 @@ struct Translator: Sendable {
       guard let first = command.first, settings.aliases[first.text] == nil else { break }
       add(KubectlSpelling.translate(command))
       if let rewrite = UnixSpelling.translate(command) {
-        // Try no further rules, which could rejected the job in `kill %1` for the name of a node.
+        // Try no further rules, which could mistake the job in `kill %1` for the name of a node.
         add(rewrite)
         break
       }

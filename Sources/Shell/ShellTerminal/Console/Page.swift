@@ -21,7 +21,7 @@ package final class Page: Console.Sink {
   private let program: [String]
   private let screen: Console
   private let state = Mutex(State.holding([], rows: 0))
-  /// The command whose output this is.
+  /// The task that runs the command.
   private let command = Mutex<Task<Void, any Error>?>(nil)
 
   /// Nil if there is no pager.
@@ -59,7 +59,7 @@ package final class Page: Console.Sink {
     state.withLock { state in
       switch state {
       case .holding(let held, let rows):
-        if toErrors {
+        if toErrors {  // Print the held output first, to keep the order.
           screen.writeRaw(held)
           screen.writeError(String(decoding: bytes, as: UTF8.self))
           state = .holding([], rows: rows)

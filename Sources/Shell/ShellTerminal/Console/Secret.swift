@@ -15,7 +15,7 @@ package enum Secret {
     var bytes: [UInt8] = []
     var byte: UInt8 = 0
     while readByte(descriptor, &byte) {
-      if byte == UInt8(ascii: "\n") { return text(bytes) }
+      if byte == UInt8(ascii: "\n") { return decodeLine(bytes) }
       guard bytes.count < SizeLimit.small.bytes else {
         throw ShellError(
           "the password on standard input is longer than \(SizeLimit.small)",
@@ -23,11 +23,11 @@ package enum Secret {
       }
       bytes.append(byte)
     }
-    return bytes.isEmpty ? nil : text(bytes)
+    return bytes.isEmpty ? nil : decodeLine(bytes)
   }
 
   /// A line without the carriage return that Windows puts at its end.
-  private static func text(_ line: [UInt8]) -> String {
+  private static func decodeLine(_ line: [UInt8]) -> String {
     String(decoding: line.last == UInt8(ascii: "\r") ? line.dropLast() : line[...], as: UTF8.self)
   }
 
@@ -41,7 +41,7 @@ package enum Secret {
     var originalMode = termios()
     guard tcgetattr(terminal, &originalMode) == 0 else { return nil }
     var noEchoMode = originalMode
-    // Reads Ctrl-C as a key, because the terminal has to be restored before the process ends.
+    // Read Ctrl-C as a key, because the terminal has to be restored before the process ends.
     noEchoMode.c_lflag &= ~tcflag_t(ECHO | ISIG)
     FileSink.write(Array(prompt.utf8), to: terminal)
     tcsetattr(terminal, TCSAFLUSH, &noEchoMode)

@@ -77,7 +77,7 @@ package final class ChildProcess: Sendable {
     withErrors: Bool = true, input: Input = .own, output descriptor: Int32? = nil, policy: StopPolicy = .standard
   ) throws(ShellError) -> ChildProcess {
     Termination.watch(SIGTERM, SIGHUP)
-    // If etch's parent ignored this signal, the system would discard the program's status.
+    // Stop ignoring SIGCHLD, because the system would otherwise discard the program's status.
     if Termination.isIgnored(SIGCHLD) { signal(SIGCHLD, SIG_DFL) }
     let output: Pipe?
     let supervisor: ThreadPool
@@ -136,7 +136,7 @@ package final class ChildProcess: Sendable {
       orphans.startReaping()
       Task {
         // Don't forward Ctrl-C: the terminal has already sent it to the program, which may choose to continue.
-        for await number in signals where number != SIGINT || !InterruptOrigin.isTerminal {
+        for await number in signals where number != SIGINT || !InterruptOrigin.isFromTerminal {
           willForward()
           child.stop(with: number)
         }
@@ -228,7 +228,7 @@ package final class ChildProcess: Sendable {
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
       startThread { [self] in
         // End the witness process first, because the search for orphans is much faster if etch has no children.
-        SignalWitness.end()
+        SignalWitness.stopAndGetSignal()
         ProcessStopper(ProcessTree(root: nil, tag: tag, orphans: orphans), owner: owner).stop(because: .leftovers)
         continuation.resume()
       }
@@ -241,7 +241,7 @@ package final class ChildProcess: Sendable {
     while waitid(P_PID, id_t(id), &info, WEXITED | WNOWAIT) < 0, errno == EINTR {}
     // If a signal to the whole process group killed the program, give etch time to receive that signal too.
     let wasKilled = info.si_code == Int32(CLD_KILLED)
-    if wasKilled, state.withLock({ $0.stopPhase == .notRequested }) { SignalWitness.waitForSender() }
+    if wasKilled, state.withLock({ $0.stopPhase == .notRequested }) { SignalWitness.waitForSignalDelivery() }
     // After a signal, stop the descendants too, unless it was a Ctrl-C that an interactive program has survived.
     if let signal = Termination.lastSignal, wasKilled || signal != SIGINT { stop() }
     while !reapUnlessReserved() { stopEnded.wait() }

@@ -8,14 +8,14 @@ enum InterruptOrigin {
     private nonisolated(unsafe) static var nextHandler: (@convention(c) (Int32) -> Void)?
 
     /// True if the last SIGINT came from the terminal.
-    static var isTerminal: Bool { wasSentByKernel.load(ordering: .sequentiallyConsistent) }
+    static var isFromTerminal: Bool { wasSentByKernel.load(ordering: .sequentiallyConsistent) }
 
     /// Wraps the SIGINT handler, which must already be installed, to record where each signal came from.
     static func startRecording() {
       var action = sigaction()
       sigaction(SIGINT, nil, &action)
       guard !Termination.isIgnored(SIGINT), action.sa_flags & SA_SIGINFO == 0 else { return }
-      // A signal handler must not be the first to use a lazily initialized variable.
+      // Initialize the variable now, because lazy initialization is not safe in a signal handler.
       wasSentByKernel.store(false, ordering: .sequentiallyConsistent)
       nextHandler = action.__sigaction_handler.sa_handler
       action.sa_flags |= SA_SIGINFO
@@ -28,7 +28,7 @@ enum InterruptOrigin {
     }
   #else
     /// Without SI_KERNEL, every SIGINT to a process in the foreground is taken for Ctrl-C.
-    static var isTerminal: Bool {
+    static var isFromTerminal: Bool {
       let terminal = open("/dev/tty", O_RDONLY | O_CLOEXEC)
       if terminal < 0 { return false }
       defer { close(terminal) }

@@ -15,7 +15,7 @@ struct Orphans {
 
   /// The live orphans and their descendants.
   func findMembers() -> Set<pid_t> {
-    Self.descendants { earlierProcesses.contains($0) || ChildProcess.supervises($0) || SignalWitness.has(id: $0) }
+    Self.descendants { earlierProcesses.contains($0) || ChildProcess.supervises($0) || SignalWitness.isWitness($0) }
   }
 
   /// Reaps orphans as they exit, until this process has no children. As zombies, they would still seem to be running to
@@ -34,8 +34,8 @@ struct Orphans {
           // Leave supervised programs to `ChildProcess`, which needs their exit status.
           if ChildProcess.supervises(id) {
             usleep(10_000)
-          } else if SignalWitness.has(id: id) {
-            SignalWitness.end()
+          } else if SignalWitness.isWitness(id) {
+            SignalWitness.stopAndGetSignal()
           } else {
             waitpid(id, nil, WNOHANG)
           }

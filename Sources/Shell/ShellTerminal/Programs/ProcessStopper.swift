@@ -67,12 +67,12 @@ final class ProcessStopper {
     for id in killAll() { warn("killed \(name(of: id)), which was still running") }
   }
 
-  /// Records a signal to etch's whole process group as sent to the group's members, so that they don't get it twice.
+  /// If the last signal went to the whole process group, marks its members as signalled, so that none gets it twice.
   private func recordGroupSignal() {
     let members = tree.findMembers()
     if members.isEmpty { return }
-    SignalWitness.waitForSender()
-    guard let signal = SignalWitness.end() else { return }
+    SignalWitness.waitForSignalDelivery()
+    guard let signal = SignalWitness.stopAndGetSignal() else { return }
     // Skip processes that ignore the signal, as background jobs do with SIGINT, and `nohup` does with SIGHUP.
     for id in members where getpgid(id) == getpgrp() && kill(id, 0) == 0 && !ProcessTable.process(id, ignores: signal) {
       lastSignals[id] = signal
@@ -109,7 +109,7 @@ final class ProcessStopper {
       killed += send(SIGKILL, to: members)
       return members.isSubset(of: unstoppable)
     }
-    // A process that waits for a failed disk doesn't even react to SIGKILL.
+    // Give up on any survivor, such as a process that is blocked on a failed disk.
     for id in tree.findMembers().intersection(killed) { giveUp(on: id, because: "it does not react to SIGKILL") }
     return killed.filter { !unstoppable.contains($0) }
   }

@@ -91,7 +91,7 @@ enum ProcessTable {
     }
 
     private static func allIDs() -> [pid_t] {
-      // If /proc belongs to another PID namespace, its numbers mean other processes here.
+      // Return nothing if /proc belongs to another PID namespace, because its IDs would name the wrong processes.
       guard let ownStat = ProcessDirectory.own.contents(of: "stat"), ownStat.starts(with: "\(getpid()) ".utf8) else {
         return []
       }

@@ -23,7 +23,7 @@ enum SignalWitness {
 
   private static let state = Mutex(State())
   /// Reaps the witness at exit, because a container's init process may never reap orphans.
-  private static let endAtExit: Void = { atexit { _ = SignalWitness.end() } }()
+  private static let endAtExit: Void = { atexit { _ = SignalWitness.stopAndGetSignal() } }()
 
   /// Starts a witness, unless one is running.
   static func start() {
@@ -42,13 +42,13 @@ enum SignalWitness {
     }
   }
 
-  static func has(id: pid_t) -> Bool { state.withLock { $0.process?.id == id } }
+  static func isWitness(_ id: pid_t) -> Bool { state.withLock { $0.process?.id == id } }
 
   /// Pauses so that a signal can reach all its recipients. `timeout` and systemd signal them one after another.
-  static func waitForSender() { usleep(100_000) }
+  static func waitForSignalDelivery() { usleep(100_000) }
 
   /// Ends the witness, and returns the signal that it had received, if any.
-  @discardableResult static func end() -> Int32? {
+  @discardableResult static func stopAndGetSignal() -> Int32? {
     state.withLock { state in
       state.end()
       return state.signal

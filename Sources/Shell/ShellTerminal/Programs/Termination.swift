@@ -39,7 +39,7 @@ package enum Termination {
   /// Kills the child programs that are still running, and ends the process by this signal.
   package static func endProcess(by number: Int32) -> Never {
     ChildProcess.killAllBeforeExit()
-    SignalWitness.end()
+    SignalWitness.stopAndGetSignal()
     TerminalGuard.restore()
     SignalWatch.endProcess(by: number)
   }

@@ -60,9 +60,9 @@ package struct KubernetesObject {
   package static func yaml(of value: Data) -> [UInt8]? {
     guard value.withUnsafeBytes({ $0.starts(with: mark) }) else { return Self(value)?.yaml() }
     guard let envelope = envelope(of: value) else { return nil }
-    return KubernetesSchema.withOwnMessages { messages in
+    return KubernetesSchema.withUnsharedMessages { messages in
       var decoder = ProtobufDecoder(messages: messages)
-      decoder.skipsManagers = true
+      decoder.skipsManagedFields = true
       return decoder.object(in: envelope)?.sortedYAML
     }
   }

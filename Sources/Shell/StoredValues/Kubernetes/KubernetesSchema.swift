@@ -51,9 +51,9 @@ enum KubernetesSchema {
         isManagedFields: name == "managedFields")
     }
 
-    fileprivate var withOwnKey: Field {
+    fileprivate var withUnsharedKey: Field {
       var copy = self
-      copy.key = Array(name.utf8)  // The same bytes in a new buffer; see `withOwnMessages`.
+      copy.key = Array(name.utf8)  // The same bytes in a new buffer; see `withUnsharedMessages`.
       return copy
     }
   }
@@ -83,8 +83,8 @@ enum KubernetesSchema {
 
   /// Calls `body` with a copy of ``messages`` that no other thread uses, to avoid contention on the reference counts of
   /// the field names.
-  static func withOwnMessages<Result>(_ body: ([[Field]]) -> Result) -> Result {
-    let own = unusedCopies.withLock { $0.popLast() } ?? messages.map { $0.map(\.withOwnKey) }
+  static func withUnsharedMessages<Result>(_ body: ([[Field]]) -> Result) -> Result {
+    let own = unusedCopies.withLock { $0.popLast() } ?? messages.map { $0.map(\.withUnsharedKey) }
     defer { unusedCopies.withLock { $0.append(own) } }
     return body(own)
   }

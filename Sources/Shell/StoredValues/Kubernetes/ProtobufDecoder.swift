@@ -24,7 +24,7 @@ struct ProtobufDecoder {
   /// The stored bytes of each ``Original``, for ``ProtobufEncoder``; nil if they aren't collected.
   private(set) var originals: [Original: [UInt8]]?
   /// Leaves out the object's managed fields. They are often half of its bytes.
-  var skipsManagers = false
+  var skipsManagedFields = false
   private let messages: [[KubernetesSchema.Field]]
   /// The fields of the messages that are being read, from the outermost on. One stack saves an allocation per message.
   private var fieldStack: [UnsafeProtobufField] = []
@@ -86,7 +86,7 @@ struct ProtobufDecoder {
         if layout.isNullIfMissing { members.append(Document.Member(fields[index].key, .null)) }
         continue
       }
-      let isSkippable = skipsManagers && depth == 2 && layout.isManagedFields  // Depth 2 is the object's own metadata.
+      let isSkippable = skipsManagedFields && depth == 2 && layout.isManagedFields  // In the top-level metadata.
       if isSkippable, (start..<end).allSatisfy({ isMessage(fieldStack[$0].value) }) { continue }
       guard let value = value(at: start..<end, with: layout) else {
         unknown += fieldStack[start..<end]

@@ -13,7 +13,7 @@ struct ProtobufEncoder {
   /// - Parameter path: names the message in errors: `spec.template`.
   func message(_ members: [Document.Member], as type: String, path: String = "") throws(Flaw) -> [UInt8] {
     var rest = members
-    let wire = try consume(type, from: &rest, path)
+    let wire = try encodeAndRemove(type, from: &rest, path)
     guard let unknown = rest.first else { return wire }
     let name = Self.path(path, unknown.name)
     if let first = unknown.name.first, first.isNumber {  // The decoder names unknown fields by their numbers.
@@ -24,11 +24,13 @@ struct ProtobufEncoder {
   }
 
   /// Encodes the members that belong to a message type, and removes them from `members`.
-  private func consume(_ type: String, from members: inout [Document.Member], _ path: String) throws(Flaw) -> [UInt8] {
+  private func encodeAndRemove(_ type: String, from members: inout [Document.Member], _ path: String) throws(Flaw)
+    -> [UInt8]
+  {
     var wire: [UInt8] = []
     for field in KubernetesSchema.fields(of: type) {
       if field.layout.shape == .inline {
-        let inner = try consume(field.type, from: &members, path)
+        let inner = try encodeAndRemove(field.type, from: &members, path)
         if !inner.isEmpty { wire += ProtobufFields.Value.bytes(inner[...]).field(field.layout.number) }
       } else if let index = members.firstIndex(where: { $0.key.elementsEqual(field.name.utf8) }) {
         let values = try values(of: field, from: members.remove(at: index).value, Self.path(path, field.name))
@@ -59,13 +61,13 @@ struct ProtobufEncoder {
       guard let members = document.members else { throw typeMismatch(document, path, "a map") }
       return try members.map { member throws(Flaw) in
         let value = try value(member.value, as: field.type, Self.path(path, member.name))
-        return Self.fields([1: .bytes(member.key[...]), 2: value])
+        return Self.nestedMessage([1: .bytes(member.key[...]), 2: value])
       }
     }
   }
 
   private func value(_ document: Document, as type: String, _ path: String) throws(Flaw) -> ProtobufFields.Value {
-    // A text may be typed without quotes, since the type is known.
+    // Accept any scalar as a string, even an unquoted number, because the schema gives the type.
     let text = document.meaning == .null ? nil : document.bytes
     switch type {
     case "string":
@@ -100,21 +102,21 @@ struct ProtobufEncoder {
       else {
         throw typeMismatch(document, path, "a time such as 2024-05-17T09:30:00\(form == .time ? "" : ".000000")Z")
       }
-      return Self.fields([1: .number(UInt64(bitPattern: time.seconds)), 2: .number(UInt64(time.nanoseconds))])
+      return Self.nestedMessage([1: .number(UInt64(bitPattern: time.seconds)), 2: .number(UInt64(time.nanoseconds))])
     case .quantity:
       guard let text = document.string,
         text.wholeMatch(of: /[-+]?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]{1,2})?/) != nil
       else { throw typeMismatch(document, path, "a quantity such as 500m or 2Gi") }
-      return Self.fields([1: .bytes(Array(text.utf8)[...])])
+      return Self.nestedMessage([1: .bytes(Array(text.utf8)[...])])
     case .intOrString:  // Field 1 selects between the integer in field 2 and the string in field 3.
       if case .integer = document.meaning {
-        return Self.fields([1: .number(0), 2: try value(document, as: "int32", path), 3: .bytes([])])
+        return Self.nestedMessage([1: .number(0), 2: try value(document, as: "int32", path), 3: .bytes([])])
       }
       // Reject a quoted number. It is not a valid name or percentage, so the API server would refuse later updates.
       guard document.meaning == .text, let text = document.string, Int(text) == nil else {
         throw typeMismatch(document, path, "a whole number without quotes, a name or a percentage")
       }
-      return Self.fields([1: .number(1), 2: .number(0), 3: .bytes(Array(text.utf8)[...])])
+      return Self.nestedMessage([1: .number(1), 2: .number(0), 3: .bytes(Array(text.utf8)[...])])
     case .strings:
       guard let items = document.items else { throw typeMismatch(document, path, "a list") }
       return .bytes(
@@ -122,11 +124,11 @@ struct ProtobufEncoder {
     case .embedded:
       if let original = originals[ProtobufDecoder.Original("", document)] { return .bytes(original[...]) }
       guard document.members != nil else { throw typeMismatch(document, path, "a map") }
-      return Self.fields([1: .bytes(try document.kubernetesJSON()[...])])
+      return Self.nestedMessage([1: .bytes(try document.kubernetesJSON()[...])])
     }
   }
 
-  private static func fields(_ fields: KeyValuePairs<Int, ProtobufFields.Value>) -> ProtobufFields.Value {
+  private static func nestedMessage(_ fields: KeyValuePairs<Int, ProtobufFields.Value>) -> ProtobufFields.Value {
     .bytes(fields.flatMap { $0.value.field($0.key) }[...])
   }
 

@@ -90,13 +90,13 @@ final class UnaryCall: Call, @unchecked Sendable {
 /// A call with any number of messages in both directions.
 final class StreamedCall: Call, @unchecked Sendable {
   typealias Incoming = Result<ByteBuffer?, GRPCStatus>
-  typealias Progress = Result<Void, GRPCStatus>
+  typealias Completion = Result<Void, GRPCStatus>
 
   private var messages = CircularBuffer<ByteBuffer>()
   private var outcome: GRPCStatus?
   private var receiver: CheckedContinuation<Incoming, Never>?
-  private var opener: CheckedContinuation<Progress, Never>?
-  private var senders: [CheckedContinuation<Progress, Never>] = []
+  private var opener: CheckedContinuation<Completion, Never>?
+  private var senders: [CheckedContinuation<Completion, Never>] = []
 
   init(path: String, metadata: [(String, String)]) {
     super.init(path: path, metadata: metadata, timeout: nil)
@@ -136,7 +136,7 @@ final class StreamedCall: Call, @unchecked Sendable {
 
   // MARK: Called by GRPCConnection and GRPCStream
 
-  func whenOpened(_ continuation: CheckedContinuation<Progress, Never>) {
+  func whenOpened(_ continuation: CheckedContinuation<Completion, Never>) {
     if let outcome {
       continuation.resume(returning: .failure(outcome))
     } else if case .open = state {
@@ -168,13 +168,13 @@ final class StreamedCall: Call, @unchecked Sendable {
   }
 
   /// Queues a message. Returns nil if it was queued, but flow control requires the sender to wait for `whenWritable`.
-  func send(_ message: ByteBuffer, by handler: ClientHandler) -> Progress? {
+  func send(_ message: ByteBuffer, by handler: ClientHandler) -> Completion? {
     guard case .open(let stream) = state else { return .failure(sendAfterEndError) }
     defer { handler.scheduleFlush() }
     return handler.codec.send(message, on: stream) ? .success(()) : nil
   }
 
-  func whenWritable(_ continuation: CheckedContinuation<Progress, Never>) {
+  func whenWritable(_ continuation: CheckedContinuation<Completion, Never>) {
     if case .open = state {
       senders.append(continuation)
     } else {

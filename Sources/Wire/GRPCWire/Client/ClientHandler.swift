@@ -16,7 +16,7 @@ final class ClientHandler: CodecHandler {
   private var calls: [UInt32: Call] = [:]
   private var waiting = CircularBuffer<Call>()
   /// Why the connection accepts no more calls while others are still open.
-  private var shutdownReason: GRPCConnectionEnd?
+  private var drainReason: GRPCConnectionEnd?
   private var closeReason: GRPCConnectionEnd?
 
   var deadlineTimer: DeadlineTimer?
@@ -103,7 +103,7 @@ final class ClientHandler: CodecHandler {
 
   func close(gracefully: Bool) {
     guard closeReason == nil else { return }
-    shutdownReason = .closedLocally
+    drainReason = .closedLocally
     codec.shutDown()
     if gracefully, !calls.isEmpty || !waiting.isEmpty {
       whenUnusable()
@@ -134,7 +134,7 @@ final class ClientHandler: CodecHandler {
   }
 
   private var refusalStatus: GRPCStatus {
-    let reason = (closeReason ?? shutdownReason)?.description ?? "the connection accepts no more calls"
+    let reason = (closeReason ?? drainReason)?.description ?? "the connection accepts no more calls"
     return .local(.unavailable, reason, .connectionClosed, mayHaveBeenProcessed: false)
   }
 
@@ -171,12 +171,12 @@ final class ClientHandler: CodecHandler {
         handshakeEnded(.notHTTP2(firstBytes: firstBytes))
         close(.lost(nil))
       case .goingAway(let code, let reason):
-        if shutdownReason == nil { shutdownReason = .goneAway(code, reason: reason) }
+        if drainReason == nil { drainReason = .goneAway(code, reason: reason) }
         whenUnusable()
         refuseWaiting()
       case .drained:
         flush()
-        close(shutdownReason ?? .closedLocally)
+        close(drainReason ?? .closedLocally)
       case .failed(let error):
         flush()
         close(.protocolViolated(error))
@@ -217,7 +217,7 @@ final class ClientHandler: CodecHandler {
 
   func channelInactive(context: ChannelHandlerContext) {
     handshakeEnded(handshakeFailure)
-    close(shutdownReason ?? .lost(nil))
+    close(drainReason ?? .lost(nil))
     context.fireChannelInactive()
   }
 

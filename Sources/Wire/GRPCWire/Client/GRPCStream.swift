@@ -22,17 +22,17 @@ public final class GRPCStream: Sendable {
   ///
   /// - Throws: the call's status if it has ended.
   public nonisolated(nonsending) func send(_ message: ByteBuffer) async throws(GRPCStatus) {
-    if let handler = connection.handler.ifOnLoop, let progress = call.send(message, by: handler) {
-      return try progress.get()
+    if let handler = connection.handler.ifOnLoop, let completion = call.send(message, by: handler) {
+      return try completion.get()
     }
     let call = self.call
     // On the event loop, the message was already queued above, and only the wait for flow control remains.
     let needsQueuing = connection.handler.ifOnLoop == nil
-    let progress = await withTaskCancellationHandler {
+    let completion = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         connection.handler.run { handler in
-          if needsQueuing, let progress = call.send(message, by: handler) {
-            continuation.resume(returning: progress)
+          if needsQueuing, let completion = call.send(message, by: handler) {
+            continuation.resume(returning: completion)
           } else {
             call.whenWritable(continuation)
           }
@@ -41,7 +41,7 @@ public final class GRPCStream: Sendable {
     } onCancel: {
       cancel()
     }
-    try progress.get()
+    try completion.get()
   }
 
   /// Ends the request. The server can still send messages.

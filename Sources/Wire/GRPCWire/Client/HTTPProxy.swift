@@ -69,7 +69,7 @@ final class TunnelOpener: ChannelInboundHandler, RemovableChannelHandler {
     guard let status = Int(String(decoding: digits, as: UTF8.self)) else { return fail(.notHTTP, context) }
     guard status == 200 else { return fail(.refused(status: status), context) }
     timer?.cancel()
-    // The promise's callbacks add the next handlers, which then get any bytes that followed the proxy's response.
+    // Complete the promise before forwarding the remaining bytes, because its callbacks add the handlers for them.
     opened.take()?.succeed(context.channel)
     received.moveReaderIndex(to: headEnd)
     if received.readableBytes > 0 { context.fireChannelRead(wrapInboundOut(received)) }

@@ -13,7 +13,7 @@ public enum ResponseSize: Sendable {
   /// The window to ask for. The connection's limits may raise or lower it.
   var initialWindow: Int {
     switch self {
-    case .usual: 0
+    case .usual: 0  // Raised to the connection's minimum.
     case .large: 8 << 20
     case .atMost(let bytes): bytes / 2
     case .unbounded(let window): window

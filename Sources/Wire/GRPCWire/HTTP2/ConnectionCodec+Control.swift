@@ -27,10 +27,10 @@ extension ConnectionCodec {
     if peerSettings.maxConcurrentStreams != oldSettings.maxConcurrentStreams, role == .client {
       events.append(.streamsAvailable)
     }
-    try widenAllStreams(by: peerSettings.initialWindowSize - oldSettings.initialWindowSize)
+    try adjustSendWindows(by: peerSettings.initialWindowSize - oldSettings.initialWindowSize)
   }
 
-  private mutating func widenAllStreams(by change: Int) throws(HTTP2Error) {
+  private mutating func adjustSendWindows(by change: Int) throws(HTTP2Error) {
     guard change != 0 else { return }
     for id in streams.keys.sorted() {
       guard let wider = FlowControl.widened(streams[id]!.sendWindow, by: change) else {
@@ -86,15 +86,15 @@ extension ConnectionCodec {
     guard let code = payload.getInteger(at: payload.readerIndex, as: UInt32.self), header.length == 4 else {
       throw HTTP2Error(.frameSizeError, "RST_STREAM of \(header.length) bytes")
     }
-    guard let stream = streams[id] else { return try countNoOpFrame(now: now) }
+    guard let stream = streams[id] else { return try rateLimitNoOpFrame(now: now) }
     end(id, GRPCStatus(reset: HTTP2ErrorCode(rawValue: code)))
     // A reset after a response isn't rate-limited, because Go's clients end each one-off lease renewal that way.
-    if !stream.hasSentData { try countReset(now: now) }
+    if !stream.hasSentData { try rateLimitReset(now: now) }
   }
 
   mutating func receivePriority(_ header: FrameHeader, _ payload: ByteBuffer, now: UInt64) throws(HTTP2Error) {
     guard header.stream != 0 else { throw HTTP2Error(.protocolError, "PRIORITY on stream 0") }
-    try countNoOpFrame(now: now)
+    try rateLimitNoOpFrame(now: now)
     guard header.length == 5 else {
       // Normally only the stream fails. A stream that was never opened can't be reset, so the connection fails.
       guard !isIdle(header.stream) else { throw HTTP2Error(.frameSizeError, "PRIORITY of \(header.length) bytes") }

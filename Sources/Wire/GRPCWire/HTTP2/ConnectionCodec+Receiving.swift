@@ -85,12 +85,12 @@ extension ConnectionCodec {
     case .ping: try receivePing(header, payload, now: now)
     case .goAway: try receiveGoAway(header, payload)
     case .windowUpdate: try receiveWindowUpdate(header, payload, now: now)
-    case nil: try countNoOpFrame(now: now)
+    case nil: try rateLimitNoOpFrame(now: now)
     }
   }
 
   /// Rate-limits frames that have no effect, so that a peer can't flood the connection with them.
-  mutating func countNoOpFrame(now: UInt64) throws(HTTP2Error) {
+  mutating func rateLimitNoOpFrame(now: UInt64) throws(HTTP2Error) {
     guard limits.idleFrames.take(now: now) else {
       throw HTTP2Error(.enhanceYourCalm, "too many empty frames")
     }
@@ -103,7 +103,7 @@ extension ConnectionCodec {
     if isKnown {
       events.append(.ended(id, .local(.internal, "HTTP/2 protocol error: \(error.reason)", .notGRPC)))
     }
-    try countReset(now: now)
+    try rateLimitReset(now: now)
   }
 
   /// Whether a stream has never been opened. Even IDs are for server push, which is disabled.
@@ -112,15 +112,15 @@ extension ConnectionCodec {
     return role == .client ? id >= nextStream : id > lastPeerStream
   }
 
-  mutating func countReset(now: UInt64) throws(HTTP2Error) {
+  mutating func rateLimitReset(now: UInt64) throws(HTTP2Error) {
     guard role == .client || limits.resets.take(now: now) else {
       throw HTTP2Error(.enhanceYourCalm, "too many streams reset")
     }
   }
 
   /// Handles a frame with content for a closed stream (RFC 9113, 5.1).
-  mutating func receiveForClosed(_ id: UInt32, now: UInt64) throws(HTTP2Error) {
-    try countNoOpFrame(now: now)
+  mutating func receiveOnClosedStream(_ id: UInt32, now: UInt64) throws(HTTP2Error) {
+    try rateLimitNoOpFrame(now: now)
     if !recentlyReset.contains(id) { reset(id, code: .streamClosed) }
   }
 
@@ -184,7 +184,7 @@ extension ConnectionCodec {
     } else if isIdle(id) {
       throw HTTP2Error(.protocolError, "HEADERS on stream \(id), which was never opened")
     }
-    guard let receiving = streams[id]?.receiving else { return try receiveForClosed(id, now: now) }
+    guard let receiving = streams[id]?.receiving else { return try receiveOnClosedStream(id, now: now) }
     if let decodingError { return try failStream(id, decodingError, now: now) }
     do throws(StreamError) {
       switch receiving {
@@ -222,8 +222,8 @@ extension ConnectionCodec {
       throw HTTP2Error(.protocolError, "more padding than payload in DATA")
     }
     let endStream = header.flags.contains(.endStream)
-    if content.readableBytes == 0, !endStream { try countNoOpFrame(now: now) }
-    guard let stream = streams[id] else { return try receiveForClosed(id, now: now) }
+    if content.readableBytes == 0, !endStream { try rateLimitNoOpFrame(now: now) }
+    guard let stream = streams[id] else { return try receiveOnClosedStream(id, now: now) }
     do throws(StreamError) {
       guard stream.receiveWindow.receive(header.length) else {
         throw StreamError(.flowControlError, "DATA exceeds the stream's window")

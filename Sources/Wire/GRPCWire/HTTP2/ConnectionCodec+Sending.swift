@@ -146,7 +146,7 @@ extension ConnectionCodec {
   private mutating func sendingEnded(_ stream: Stream) {
     stream.sending = .ended
     guard role == .server else { return }
-    // When a server has finished, the client need not send the rest of its request (RFC 9113, 8.1).
+    // Reset the stream if the request is incomplete, so that the client stops sending it (RFC 9113, 8.1).
     if case .ended = stream.receiving {
       remove(stream.id)
     } else {

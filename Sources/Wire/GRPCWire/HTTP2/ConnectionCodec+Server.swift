@@ -6,17 +6,17 @@ extension ConnectionCodec {
     _ id: UInt32, _ section: FieldSection, endStream: Bool, now: UInt64
   ) throws(HTTP2Error) {
     // Ignore streams above the last one in GOAWAY. The client sends these requests again elsewhere.
-    guard shutdown == .none || shutdown == .announced else { return try receiveForClosed(id, now: now) }
+    guard shutdown == .none || shutdown == .announced else { return try receiveOnClosedStream(id, now: now) }
     guard streams.count < limits.maxConcurrentStreams else {
       reset(id, code: .refusedStream)
-      return try countReset(now: now)
+      return try rateLimitReset(now: now)
     }
     let requestEvent: ConnectionEvent
     let isGRPC = section.isGRPC
     let stream = Stream(
       id: id, isGRPC: isGRPC, receiving: endStream ? .ended : .messages, sendWindow: peerSettings.initialWindowSize,
       receiveWindow: ReceiveWindow(capacity: limits.streamWindow))
-    stream.missingContent = section.contentLength
+    stream.remainingContentLength = section.contentLength
     do throws(StreamError) {
       try section.checkRequest()
       try stream.countContent(0, isLast: endStream)

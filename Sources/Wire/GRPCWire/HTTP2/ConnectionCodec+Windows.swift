@@ -19,7 +19,7 @@ extension ConnectionCodec {
 
   private func resizeWindow(of stream: Stream, toward wanted: Int) {
     let window = stream.receiveWindow
-    // While the consumer is the bottleneck, a larger window would only use more memory.
+    // Don't grow the window while the consumer is the bottleneck, because that would only use more memory.
     if wanted > window.capacity, window.unconsumed > window.capacity / 2 { return }
     stream.arrivalRate.bytesPerSecond = nil
     stream.receiveWindow.capacity = permittedWindow(min(wanted, Self.maxGrowthFactor * window.capacity), for: stream.id)

@@ -155,7 +155,7 @@ struct ConnectionCodec {
       shutdown = .draining
       checkDrained()
     case .server:
-      // Streams opened by the client may still be on their way. When it answers the PING, all of them have arrived.
+      // Allow any stream ID until the client answers a PING, because streams that it opened may still be in flight.
       output.writeGoAway(lastStream: UInt32(Int32.max), code: .noError, reason: "")
       output.writePing(Self.shutdownPing, acknowledgement: false)
       shutdown = .announced

@@ -35,7 +35,7 @@ struct Limits {
   var lateWindowUpdates = TokenBucket(burst: 100_000, perSecond: 50_000)
   /// The minimum time between a client's PINGs, in nanoseconds (server role). See ``PingPolicy``.
   var minPingInterval: UInt64?
-  /// Frames that cause work without content: empty DATA, PRIORITY, unknown types, frames for closed streams.
+  /// Rate-limits frames that have no effect: empty DATA, PRIORITY, unknown types, frames for closed streams.
   var idleFrames = TokenBucket(burst: 10_000, perSecond: 1000)
 }
 

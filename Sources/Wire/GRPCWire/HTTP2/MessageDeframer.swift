@@ -22,7 +22,7 @@ struct MessageDeframer {
   private var remaining: Int?
   private var bytes = ByteBuffer()
   /// True if `bytes` shares its storage with a read buffer, or with a message that was returned.
-  private var isBorrowed = false
+  private var sharesStorage = false
 
   /// Bytes of the incomplete message.
   var held: Int { bytes.readableBytes }
@@ -31,7 +31,7 @@ struct MessageDeframer {
   mutating func append(_ payload: ByteBuffer) {
     if bytes.readableBytes == 0 {
       bytes = payload
-      isBorrowed = true
+      sharesStorage = true
     } else {
       bytes.writeImmutableBuffer(payload)
     }
@@ -57,7 +57,7 @@ struct MessageDeframer {
   private mutating func nextFragment(of length: Int) -> ByteBuffer? {
     guard let fragment = bytes.readSlice(length: min(length, fragmentSize)) else { return nil }
     remaining = length < fragmentSize ? nil : length - fragmentSize
-    isBorrowed = true
+    sharesStorage = true
     return fragment
   }
 
@@ -74,9 +74,9 @@ struct MessageDeframer {
 
   /// Copies the beginning of an incomplete message, so that it doesn't keep the read buffer or earlier messages alive.
   mutating func copyRemainder() {
-    guard isBorrowed else { return }
+    guard sharesStorage else { return }
     bytes = bytes.readableBytes == 0 ? ByteBuffer() : ByteBuffer(buffer: bytes)
-    isBorrowed = false
+    sharesStorage = false
   }
 
   /// Messages up to this size are copied, because a slice would keep the whole read buffer (up to 64 KiB) alive.

@@ -24,13 +24,13 @@ final class Stream {
   var receiveWindow: ReceiveWindow
   var arrivalRate = ArrivalRate()
   /// The bytes still expected according to the request's `content-length`; nil if it has no such field.
-  var missingContent: Int?
+  var remainingContentLength: Int?
   var deframer = MessageDeframer()
   /// The size limit for messages received on this stream. The connection's limit also applies.
   var maxMessageSize = Int.max
   /// Framed messages that wait for a send window.
   var backlog = Backlog()
-  /// Whether the stream is in the connection's queue.
+  /// Whether the stream is queued for a turn to use the connection's send window.
   var isQueued = false
   /// Whether its producer waits for `writable`.
   var isProducerWaiting = false
@@ -52,11 +52,11 @@ final class Stream {
 
   /// Checks received content against `content-length` (RFC 9113, 8.1.1).
   func countContent(_ count: Int, isLast: Bool) throws(StreamError) {
-    guard let missing = missingContent else { return }
+    guard let missing = remainingContentLength else { return }
     let isConsistent = isLast ? count == missing : count <= missing
     guard isConsistent else {
       throw StreamError(.protocolError, "the content is \(count > missing ? "longer" : "shorter") than content-length")
     }
-    missingContent = missing - count
+    remainingContentLength = missing - count
   }
 }

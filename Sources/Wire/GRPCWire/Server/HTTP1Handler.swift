@@ -45,7 +45,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
       try? context?.channel.syncOptions?.setOption(.allowRemoteHalfClosure, value: allowsHalfClosure)
     }
   }
-  fileprivate var holdsResponse = false  // Whether to flush only at the end of the response.
+  fileprivate var defersFlush = false  // Whether to flush only at the end of the response.
 
   init(service: Service, peer: Peer) {
     self.service = service
@@ -140,18 +140,18 @@ final class HTTP1Handler: ChannelDuplexHandler {
 
   fileprivate func respond(_ head: HTTPResponseHead) {
     context?.write(wrapOutboundOut(.head(head)), promise: nil)
-    if !holdsResponse { context?.flush() }
+    if !defersFlush { context?.flush() }
   }
 
   fileprivate func write(_ bytes: ByteBuffer) -> Bool {
     guard let context else { return true }
     context.write(wrapOutboundOut(.body(.byteBuffer(bytes))), promise: nil)
-    if !holdsResponse { context.flush() }
+    if !defersFlush { context.flush() }
     return context.channel.isWritable
   }
 
   fileprivate func end(isLast: Bool) {
-    holdsResponse = false
+    defersFlush = false
     unwrittenResponses += 1
     if case .streaming = state {
       // Discard the rest of the request first. A client that is cut off while sending might not read the response.
@@ -322,7 +322,7 @@ private struct HTTP1Transport: HTTPTransport {
   }
 
   func holdUntilEnd() {
-    handler.holdsResponse = true
+    handler.defersFlush = true
   }
 
   func end() {

@@ -25,9 +25,9 @@ final class HTTP2Exchange: HTTPTransport {
 
   func received(_ bytes: ByteBuffer) {
     guard let incoming else { return }
-    guard handler.bodyBytes <= Self.maxBodies else {
+    guard handler.bodyBytes <= Self.maxBufferedBodyBytes else {
       return beginResponse(to: incoming.request).refuse(
-        413, "the open requests of this connection have more than \(Self.maxBodies) bytes of content")
+        413, "the open requests of this connection have more than \(Self.maxBufferedBodyBytes) bytes of content")
     }
     guard incoming.add(bytes) else { return beginResponse(to: incoming.request).refuse(413, incoming.refusal) }
     handler.bodyBytes += bytes.readableBytes
@@ -52,7 +52,7 @@ final class HTTP2Exchange: HTTPTransport {
   }
 
   /// The maximum size of the content that is buffered for all open requests of a connection.
-  static let maxBodies = 64 << 20
+  static let maxBufferedBodyBytes = 64 << 20
 
   private func beginResponse(to request: HTTPRequest) -> HTTPExchange {
     let exchange = HTTPExchange(self, on: handler.loop, method: request.method)

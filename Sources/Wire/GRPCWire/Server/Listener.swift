@@ -9,9 +9,9 @@ public final class Listener: Sendable {
 
   public let address: SocketAddress
   private let channel: any Channel
-  private let connections: Connections
+  private let connections: AcceptedChannels
 
-  private init(channel: any Channel, address: SocketAddress, connections: Connections) {
+  private init(channel: any Channel, address: SocketAddress, connections: AcceptedChannels) {
     self.channel = channel
     self.address = address
     self.connections = connections
@@ -39,7 +39,7 @@ public final class Listener: Sendable {
     whenFull: @escaping FullHandler = { _, _ in }
   ) async throws -> Listener {
     let service = Service(limits: limits, calls: calls, http: http, identify: tls?.identify, report: report)
-    let connections = Connections()
+    let connections = AcceptedChannels()
     var bootstrap = ServerBootstrap(group: group)
       .serverChannelOption(.backlog, value: 1024)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -112,7 +112,7 @@ public final class Listener: Sendable {
 }
 
 /// One listener's channels, for pausing and closing them. ``OpenConnections`` only lists clients, across listeners.
-private final class Connections: Sendable {
+private final class AcceptedChannels: Sendable {
   private struct State {
     var channels: [ObjectIdentifier: any Channel] = [:]
     var isShuttingDown = false

@@ -100,7 +100,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
   }
 
   private func identifyClient(_ context: ChannelHandlerContext) {
-    guard let identify = service.identify, let certificate = context.pipeline.syncOperations.shownCertificate else {
+    guard let identify = service.identify, let certificate = context.pipeline.syncOperations.peerCertificate else {
       return admit(context)
     }
     identify(certificate, peer.address, context.eventLoop).assumeIsolated().whenComplete { [self] result in

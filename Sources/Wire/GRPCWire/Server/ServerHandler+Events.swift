@@ -18,7 +18,7 @@ extension ServerHandler {
     case .body(let stream, let bytes):
       guard postponedStreams.contains(stream) else { return handle(event) }
       bodyBytes += bytes.readableBytes
-      guard bodyBytes <= HTTP2Exchange.maxBodies else {
+      guard bodyBytes <= HTTP2Exchange.maxBufferedBodyBytes else {
         codec.fail(HTTP2Error(.enhanceYourCalm, "too much content for postponed requests"))
         return handle(event)
       }

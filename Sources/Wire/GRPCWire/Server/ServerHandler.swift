@@ -16,7 +16,7 @@ final class ServerHandler: CodecHandler {
   var keepAliveTimer: Scheduled<Void>?
   private var shutdownTimer: Scheduled<Void>?
   private(set) var isShuttingDown = false
-  /// Bytes of HTTP requests that are incomplete.
+  /// The bytes of content buffered for incomplete or postponed HTTP requests.
   var bodyBytes = 0
   /// The time of the last received data, for keep-alive.
   var lastRead = NIODeadline.now()

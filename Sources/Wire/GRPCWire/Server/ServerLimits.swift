@@ -10,7 +10,7 @@ public struct ServerLimits: Sendable {
   public var handshakeTimeout = Duration.seconds(30)
   /// Time after which an HTTP/1.1 connection is closed if it is idle, or if the client has stopped reading.
   public var idleTimeout = Duration.seconds(180)
-  /// Clients that send PINGs more often, without receiving data in between, are disconnected, as by Go's gRPC.
+  /// The minimum time between a client's PINGs, unless it received data in between. Faster clients are disconnected.
   public var minPingInterval = Duration.seconds(5)
   /// Time without data from a client after which the server sends a PING.
   public var keepAliveInterval = Duration.seconds(7200)

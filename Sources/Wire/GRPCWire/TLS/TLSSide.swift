@@ -74,7 +74,7 @@ private final class VerificationHandler: ChannelInboundHandler {
 
 extension ChannelPipeline.SynchronousOperations {
   /// The peer's leaf certificate, verified or not; nil without TLS, or if the peer sent none.
-  public var shownCertificate: NIOSSLCertificate? { (try? handler(type: NIOSSLHandler.self))?.peerCertificate }
+  public var peerCertificate: NIOSSLCertificate? { (try? handler(type: NIOSSLHandler.self))?.peerCertificate }
 
   /// Closes the connection without waiting for the other end to confirm the end of TLS.
   func closeAtOnce() {

@@ -7,10 +7,10 @@ public struct CertificateChain: Sendable {
   public let leaf: ParsedCertificate
   /// The CAs that were presented with the leaf and are needed, from its issuer upwards.
   public private(set) var intermediates: [ParsedCertificate] = []
-  /// The known CA in which the chain ends; nil if it ends in another.
+  /// The trusted CA at the top of the chain; nil if the chain leads to none.
   public private(set) var anchor: ParsedCertificate?
 
-  /// Real chains are far shorter, and each candidate costs a signature check.
+  /// Limits the certificates to consider, because each costs a signature check. Real chains are far shorter.
   private static let candidatesMax = 16
 
   /// - Parameters:
@@ -20,7 +20,7 @@ public struct CertificateChain: Sendable {
   public init?(_ presented: [ParsedCertificate], known: [ParsedCertificate]) {
     guard let leaf = presented.first else { return nil }
     self.leaf = leaf
-    // A presented root doesn't count: the other side uses its own copy, which may have been renewed.
+    // Ignore presented roots, because the verifying side uses its own copy, which may have been renewed.
     var candidates = presented.dropFirst().prefix(Self.candidatesMax).filter { !$0.isSelfIssued }
     var top = leaf
     while true {

@@ -30,7 +30,7 @@ struct CertificateExtensions: Sendable {
   private(set) var nameConstraints: NameConstraints?
   private(set) var policies = CertificatePolicies()
   /// An extension that is marked as critical, and that Go doesn't understand.
-  private(set) var unknownCritical: ASN1ObjectIdentifier?
+  private(set) var unknownCriticalOID: ASN1ObjectIdentifier?
   /// Why Go refuses to parse a certificate with these extensions; nil if it accepts them.
   private(set) var defect: String?
 
@@ -46,7 +46,7 @@ struct CertificateExtensions: Sendable {
       let isCritical = parts.count > 2 && parts[1].bytes != [0]
       do {
         let isUnderstood = try read(Certificate.Extension(oid: oid, critical: isCritical, value: value.bytes))
-        if isCritical, !isUnderstood { unknownCritical = oid }
+        if isCritical, !isUnderstood { unknownCriticalOID = oid }
         let isNew = seen.insert(oid).inserted
         if !isNew { defect = "has the extension \(oid) twice" }
       } catch {
@@ -55,7 +55,7 @@ struct CertificateExtensions: Sendable {
     }
   }
 
-  func allow(_ usage: CertificateUsage) -> Bool { usages.isEmpty || usage.isAmong(usages) }
+  func allows(_ usage: CertificateUsage) -> Bool { usages.isEmpty || usage.isAmong(usages) }
 
   /// Stores an extension's values, and returns whether Go understands it. Throws if Go would reject it as invalid.
   private mutating func read(_ item: Certificate.Extension) throws -> Bool {

@@ -9,11 +9,11 @@ struct CertificateSignature: Sendable {
   /// The algorithms that Go accepts in a chain.
   private enum Algorithm {
     case common(Certificate.SignatureAlgorithm)
-    /// swift-certificates lacks RSA-PSS.
+    /// RSA-PSS, which has its own case because swift-certificates lacks it.
     case pss(any HashFunction.Type)
   }
 
-  private static let common: [ASN1ObjectIdentifier: Certificate.SignatureAlgorithm] = [
+  private static let algorithmsByOID: [ASN1ObjectIdentifier: Certificate.SignatureAlgorithm] = [
     [1, 2, 840, 113549, 1, 1, 11]: .sha256WithRSAEncryption, [1, 2, 840, 113549, 1, 1, 12]: .sha384WithRSAEncryption,
     [1, 2, 840, 113549, 1, 1, 13]: .sha512WithRSAEncryption, [1, 2, 840, 10045, 4, 3, 2]: .ecdsaWithSHA256,
     [1, 2, 840, 10045, 4, 3, 3]: .ecdsaWithSHA384, [1, 2, 840, 10045, 4, 3, 4]: .ecdsaWithSHA512,
@@ -72,12 +72,12 @@ struct CertificateSignature: Sendable {
     guard let oid = identifier.oid else { return nil }
     let parameters = identifier.children.dropFirst().first
     if oid == Self.rsaPSS { return parameters.flatMap(Self.pssHash).map(Algorithm.pss) }
-    guard let algorithm = Self.common[oid] else { return nil }
+    guard let algorithm = Self.algorithmsByOID[oid] else { return nil }
     if algorithm == .ed25519, parameters != nil { return nil }  // RFC 8410 forbids parameters.
     return .common(algorithm)
   }
 
-  /// Go accepts SHA-256, SHA-384 or SHA-512, with the same hash for the mask, and a salt as long as the hash.
+  /// The hash in RSA-PSS parameters. As in Go, nil unless the mask uses the same hash and the salt has its length.
   ///
   ///     { [0] { hash }, [1] { MGF1, { hash } }, [2] length of the salt, [3] trailer field? }
   private static func pssHash(_ parameters: ASN1Node) -> (any HashFunction.Type)? {

@@ -4,7 +4,7 @@ import X509
 
 /// Go's rules for SANs, and for the constraints that a CA puts on them.
 extension GeneralName {
-  /// Go reads four kinds, and ignores the others.
+  /// Whether this is one of the four kinds of name that Go parses. It ignores the others.
   var isUnderstood: Bool {
     switch self {
     case .dnsName, .ipAddress, .rfc822Name, .uniformResourceIdentifier: true

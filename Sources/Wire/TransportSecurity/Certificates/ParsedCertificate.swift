@@ -103,7 +103,7 @@ public struct ParsedCertificate: Sendable, Equatable {
 extension ParsedCertificate {
   public func names(_ host: String) -> Bool { AllowedName(host).isIn(self) }
 
-  public func allows(_ usage: CertificateUsage) -> Bool { extensions.allow(usage) }
+  public func allows(_ usage: CertificateUsage) -> Bool { extensions.allows(usage) }
 
   func isSigned(by authority: ParsedCertificate) -> Bool {
     signature.isValid(for: signedBytes, by: authority.key)

@@ -43,7 +43,9 @@ struct RevocationList: Sendable {
     self.serials = serials
   }
 
-  func contains(_ certificate: ParsedCertificate) -> Bool { serials.contains(Self.trimmed(certificate.serial)) }
+  func contains(_ certificate: ParsedCertificate) -> Bool {
+    serials.contains(Self.withoutLeadingZeros(certificate.serial))
+  }
 
   private static func serials(in der: [UInt8]) -> [[UInt8]]? {
     // Allow up to two trailing bytes, such as a line break, because Go ignores what follows the list.
@@ -57,7 +59,7 @@ struct RevocationList: Sendable {
     var serials: [[UInt8]] = []
     for entry in revoked.children {
       guard let serial = entry.children.first, serial.identifier == .integer else { return nil }
-      serials.append(trimmed(serial.bytes))
+      serials.append(withoutLeadingZeros(serial.bytes))
     }
     return serials
   }
@@ -66,5 +68,5 @@ struct RevocationList: Sendable {
     node.identifier == .utcTime || node.identifier == .generalizedTime
   }
 
-  private static func trimmed(_ number: ArraySlice<UInt8>) -> [UInt8] { Array(number.drop { $0 == 0 }) }
+  private static func withoutLeadingZeros(_ number: ArraySlice<UInt8>) -> [UInt8] { Array(number.drop { $0 == 0 }) }
 }

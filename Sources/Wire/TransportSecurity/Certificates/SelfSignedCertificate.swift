@@ -25,10 +25,10 @@ struct SelfSignedCertificate {
       try ExtendedKeyUsage([.serverAuth])
       SubjectAlternativeNames(names)
     }
-    let whole = try Certificate(
+    let signed = try Certificate(
       version: .v3, serialNumber: .init(), publicKey: key.publicKey, notValidBefore: start, notValidAfter: end,
       issuer: name, subject: name, extensions: extensions, issuerPrivateKey: key)
-    certificate = try whole.serializeAsPEM().pemString + "\n"
+    certificate = try signed.serializeAsPEM().pemString + "\n"
     self.key = try key.serializeAsPEM().pemString + "\n"
   }
 }

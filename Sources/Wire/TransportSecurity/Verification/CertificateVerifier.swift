@@ -10,7 +10,7 @@ public struct CertificateVerifier: Sendable {
   private let trusted: TrustedCAs
   var revocations: RevocationList?
   /// Why the revocation list can't be read. As in etcd, every certificate is then refused, because it may be revoked.
-  var problemOfRevocations: EtcdError?
+  var revocationListError: EtcdError?
   /// The host that was dialled, as the user gave it; never the address that it resolved to.
   public var host: String?
   /// What else to do about a certificate for another host, besides replacing it.
@@ -35,23 +35,23 @@ public struct CertificateVerifier: Sendable {
     self.trusted = trusted
   }
 
-  /// - Parameter shown: the other side's own certificate, then any intermediate CAs, in DER.
+  /// - Parameter presented: the other side's own certificate, then any intermediate CAs, in DER.
   /// - Returns: the chain, from the other side's own certificate to a trusted one.
   @discardableResult
-  public func verify(_ shown: [[UInt8]]) throws(CertificateRefusal) -> [ParsedCertificate] {
-    let certificates = shown.compactMap(ParsedCertificate.init)
-    guard let leaf = certificates.first, certificates.count == shown.count else {
+  public func verify(_ presented: [[UInt8]]) throws(CertificateRefusal) -> [ParsedCertificate] {
+    let certificates = presented.compactMap(ParsedCertificate.init)
+    guard let leaf = certificates.first, certificates.count == presented.count else {
       throw CertificateRefusal(
         cause: "\(owner) presented a certificate that isn't valid DER", remedy: "reissue the certificate")
     }
     do throws(ChainProblem) {
-      if let problem = problemOfRevocations {
+      if let problem = revocationListError {
         throw ChainProblem(
           leaf, "may be revoked: \(problem.message): \(problem.cause ?? "")",
           remedy: "replace the CRL file with a complete, valid CRL")
       }
       let rules = ChainRules(usage: usage, revocations: revocations, now: Date())
-      for certificate in certificates { try rules.checkShown(certificate) }
+      for certificate in certificates { try rules.checkPresented(certificate) }
       let chain = try ChainSearch.chain(
         from: leaf, through: CertificatePool(certificates.dropFirst()), to: trusted, rules)
       try checkNames(of: leaf)

@@ -8,27 +8,27 @@ struct ChainRules {
   let now: Date
 
   /// The rules for every certificate that the other side presents, even if the chain doesn't need it.
-  func checkShown(_ certificate: ParsedCertificate) throws(ChainProblem) {
-    try checkForm(of: certificate)
+  func checkPresented(_ certificate: ParsedCertificate) throws(ChainProblem) {
+    try checkWellFormed(certificate)
     guard let revocations, revocations.contains(certificate) else { return }
     let serial = certificate.serial.drop { $0 == 0 }.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
     throw ChainProblem(certificate, "is revoked (serial \(serial))", remedy: replacementAdvice(certificate))
   }
 
   /// The rules for every certificate of a chain, the trusted one included.
-  func checkAlone(_ certificate: ParsedCertificate) throws(ChainProblem) {
-    try checkForm(of: certificate)
+  func checkChainMember(_ certificate: ParsedCertificate) throws(ChainProblem) {
+    try checkWellFormed(certificate)
     if let problem = certificate.validityProblem(at: now) {
       let isNotYetValid = now < certificate.notBefore
       let action = isNotYetValid ? "wait until the certificate becomes valid" : "renew '\(certificate.subject)'"
       throw ChainProblem(certificate, problem, remedy: "\(action), or correct this machine's clock")
     }
-    if !certificate.extensions.allow(usage) {
+    if !certificate.extensions.allows(usage) {
       throw ChainProblem(
         certificate, "lacks the extended key usage \(usage)",
         remedy: replacementAdvice(certificate, "that has this usage"))
     }
-    if let oid = certificate.extensions.unknownCritical {
+    if let oid = certificate.extensions.unknownCriticalOID {
       throw ChainProblem(
         certificate, "has the critical extension \(oid), which etcd doesn't understand",
         remedy: replacementAdvice(certificate, "in which this extension isn't critical"))
@@ -62,7 +62,7 @@ struct ChainRules {
   func checkAuthorities(in chain: [ParsedCertificate]) throws(ChainProblem) {
     let leaf = chain[0]
     for (index, authority) in chain.enumerated().dropFirst() {
-      try checkAlone(authority)
+      try checkChainMember(authority)
       let extensions = authority.extensions
       // Certificates before version 3 have no CA flag. Go accepts one as a CA only at the trusted end of the chain.
       let isAuthority = extensions.isAuthority ?? (!authority.isVersion3 && index == chain.count - 1)
@@ -94,7 +94,7 @@ struct ChainRules {
     }
   }
 
-  private func checkForm(of certificate: ParsedCertificate) throws(ChainProblem) {
+  private func checkWellFormed(_ certificate: ParsedCertificate) throws(ChainProblem) {
     if let defect = certificate.defect {
       throw ChainProblem(certificate, defect, remedy: replacementAdvice(certificate, "that doesn't have this defect"))
     }

@@ -18,11 +18,11 @@ struct ChainSearch {
     from leaf: ParsedCertificate, through intermediates: CertificatePool, to trusted: TrustedCAs,
     _ rules: ChainRules
   ) throws(ChainProblem) -> [ParsedCertificate] {
-    try rules.checkAlone(leaf)
+    try rules.checkChainMember(leaf)
     if trusted.pool(for: rules.usage).contains(leaf) { return [leaf] }
     var search = ChainSearch(trusted: trusted, intermediates: intermediates, rules: rules)
     if let chain = search.complete([leaf]) { return chain }
-    throw search.problem ?? search.unknownIssuer(of: search.deadEnd ?? leaf)
+    throw search.problem ?? search.unknownIssuerProblem(of: search.deadEnd ?? leaf)
   }
 
   /// Extends a partial chain, depth first, until it ends in a trusted certificate. Returns nil if that is impossible.
@@ -58,7 +58,7 @@ struct ChainSearch {
     }
   }
 
-  private func unknownIssuer(of certificate: ParsedCertificate) -> ChainProblem {
+  private func unknownIssuerProblem(of certificate: ParsedCertificate) -> ChainProblem {
     var remedy = "if you trust the CA '\(certificate.issuer)', pass its certificate with \(trusted.flag)"
     if !certificate.isSelfIssued {
       remedy += ". An intermediate CA's certificate belongs in the same file as the certificate that it signed"

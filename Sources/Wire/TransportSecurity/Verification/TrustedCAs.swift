@@ -71,8 +71,8 @@ private enum SystemCAs {
   private static let folders = ["/etc/ssl/certs", "/etc/pki/tls/certs"]
 
   static func read() -> CertificatePool {
-    let file = variable("SSL_CERT_FILE") ?? files.first { FileStamp($0) != nil }
-    let searchedFolders = variable("SSL_CERT_DIR")?.split(separator: ":").map(String.init) ?? folders
+    let file = environmentVariable("SSL_CERT_FILE") ?? files.first { FileStamp($0) != nil }
+    let searchedFolders = environmentVariable("SSL_CERT_DIR")?.split(separator: ":").map(String.init) ?? folders
     let inFolders = searchedFolders.flatMap { folder in
       let names = (try? PosixDisk().list(folder)) ?? []
       return names.map { "\(folder)/\($0)" }
@@ -92,7 +92,7 @@ private enum SystemCAs {
     return CertificatePool(certificates)
   }
 
-  private static func variable(_ name: String) -> String? {
+  private static func environmentVariable(_ name: String) -> String? {
     guard let pointer = getenv(name) else { return nil }
     let value = String(cString: pointer)
     return value.isEmpty ? nil : value

@@ -9,7 +9,7 @@ import ShellLanguage
 /// Only the peer URL is known. The other URLs are derived from those of an existing member, by replacing the host.
 struct JoinSettings {
   private typealias Setting = (flag: String, value: String)
-  static let reload = SuggestedCommand.asRoot("systemctl daemon-reload")
+  static let reloadCommand = SuggestedCommand.asRoot("systemctl daemon-reload")
   private static let placeholder = "IP-ADDRESS"
 
   private var settings: [Setting]
@@ -64,7 +64,7 @@ struct JoinSettings {
   }
 
   /// True if a URL flag needs a network address but is not configured, so that etcd would default to localhost.
-  var isMissingURL: Bool {
+  var lacksURLSetting: Bool {
     urls.contains { flag, value in
       installation?.settings[flag] == nil
         && !value.split(separator: ",").allSatisfy { ClusterIdentity.isLocal(String($0)) }
@@ -72,7 +72,7 @@ struct JoinSettings {
   }
 
   func step(on host: String) -> ManualStep {
-    let commands = installation?.settingsFile?.needsReload == true ? [Self.reload] : []
+    let commands = installation?.settingsFile?.needsReload == true ? [Self.reloadCommand] : []
     let text = "On \(host), add or replace these settings in \(location):"
     return ManualStep(text: text, lines: lines, remarks: remarks, commands: commands)
   }

@@ -46,7 +46,7 @@ struct MemberRejoin {
     try data.checkIsControllable(advice: \.membersAdvice)
     let cluster = await invocation.examiner.observe(.readOnly)
     try Task.checkCancellation()
-    // Without quorum, the member list may be out of date.
+    // Require a serving member, because without quorum the member list may be out of date.
     guard !cluster.serving.isEmpty, !cluster.members.isEmpty, !cluster.isBehindProxy else {
       throw data.refusal(
         "no member with quorum could confirm that \(name) has been removed: \(Diagnosis(cluster).findings.first?.text ?? "")",
@@ -125,11 +125,11 @@ struct MemberRejoin {
     if installation.isUnitOutdated() {
       throw data.refusal(
         "systemd has not read the changed unit", remedy: "reload it, and repeat this command",
-        run: [JoinSettings.reload])
+        run: [JoinSettings.reloadCommand])
     }
     let hasAllMembers = Set(installation.initialMembers.flatMap(\.peerURLs)) == Set(cluster.members.flatMap(\.peerUrls))
     let settings = JoinSettings(for: new, named: name, in: cluster, like: installation)
-    let isReady = hasAllMembers && installation.joinsExistingCluster && !settings.isMissingURL
+    let isReady = hasAllMembers && installation.joinsExistingCluster && !settings.lacksURLSetting
     if isReady || installation.settingsFile == nil { return }
     var refusal = data.refusal(
       "\(name) lacks the settings for joining, so it would fail or form a separate, empty cluster",

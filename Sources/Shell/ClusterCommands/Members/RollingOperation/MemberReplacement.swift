@@ -42,7 +42,7 @@ struct MemberReplacement {
   private let invocation: Invocation
   private let replacement: Replacement
   /// The user's command, which resumes the operation in most states.
-  private let original: ResumeCommand
+  private let originalCommand: ResumeCommand
 
   private var name: String { replacement.name }
   private var urls: String { replacement.urls.joined(separator: ",") }
@@ -56,7 +56,7 @@ struct MemberReplacement {
     }
     let urls = try urlArgument.map { try normalized(invocation.peerURLs($0.text, from: $0)) }
     let cluster = try await RollingOperation.preflight(for: invocation, to: "replace a member")
-    try invocation.checkHasMemberProcesses()
+    try invocation.refuseSingleEmbeddedNode()
     // Two embedded nodes can't share a name, so the new one is named after its host.
     var name: String?
     if invocation.session.node.lab != nil, let urls { name = try EtcdURL(urls[0]).host }
@@ -70,9 +70,9 @@ struct MemberReplacement {
     }
     // Resume by name if possible, because the replacement gets a new ID.
     let memberArgument = replacement.old.map(cluster.commandArgument(for:)) ?? member
-    let original = ResumeCommand(
+    let originalCommand = ResumeCommand(
       command: .memberReplace, arguments: [memberArgument] + invocation.words.dropFirst().map(\.text))
-    try await MemberReplacement(invocation: invocation, replacement: replacement, original: original).run(
+    try await MemberReplacement(invocation: invocation, replacement: replacement, originalCommand: originalCommand).run(
       after: cluster)
   }
 
@@ -80,27 +80,28 @@ struct MemberReplacement {
     let name = invocation.words[0].text
     let urls = try normalized(options.peerURLs)
     let cluster = try await RollingOperation.preflight(for: invocation, to: "add a member")
-    if !invocation.session.canGrow { try invocation.checkHasMemberProcesses() }
+    if !invocation.session.canGrow { try invocation.refuseSingleEmbeddedNode() }
     let replacement = try Replacement(adding: name, at: urls, promoting: !options.isLearner, in: cluster)
-    let addition = MemberReplacement(invocation: invocation, replacement: replacement, original: replacement.addition)
+    let addition = MemberReplacement(
+      invocation: invocation, replacement: replacement, originalCommand: replacement.additionCommand)
     try await addition.run(after: cluster)
   }
 
   private static func normalized(_ urls: [String]) throws -> [String] { try EtcdURL.ofMember(urls).map(\.text) }
 
   private func run(after preflight: Observation) async throws {
-    invocation.noteIfDistributionManagesMembers()
+    invocation.informIfDistributionManagesMembers()
     let cluster = try await checkingData(in: preflight)
     try await RollingOperation.run(plan(for: cluster), for: invocation, after: cluster) { operation in
       var new = try await registerLearner(on: operation)
       try Task.checkCancellation()
       try await start(new, on: operation)
-      new = try await promote(new, on: operation)
+      new = try await waitAndPromote(new, on: operation)
       if let old = replacement.old, !replacement.removesFirst {
         operation.resumePoint = RollingOperation.ResumePoint(
-          done: "promoted the new \(name); the old member has not been removed yet", command: original)
+          done: "promoted the new \(name); the old member has not been removed yet", command: originalCommand)
         try await prepare(for: .remove(old), on: operation)
-        try await withoutInterruption { try await remove(old, on: operation, unless: $0) }
+        try await withoutInterruption { try await remove(old, on: operation, interruptedBy: $0) }
       }
       operation.resumePoint = nil
       try await operation.waitForRequiredMembers()
@@ -136,7 +137,7 @@ struct MemberReplacement {
     var plan = RollingOperation.Plan(
       steps: steps(cluster), warnings: replacement.warnings + Diagnosis(cluster).restartWarnings,
       notes: replacement.notes)
-    if let old = replacement.old { plan.stoppedMembers = [old] }
+    if let old = replacement.old { plan.membersToStop = [old] }
     guard replacement.needsStarting else { return plan }
     plan.needsCluster = true
     if invocation.session.connection.localConfiguration?.installation?.isKubeadm == true {
@@ -159,11 +160,11 @@ struct MemberReplacement {
     let needsPromoting = replacement.promotes && (replacement.new?.isLearner ?? true)
 
     // Leadership is transferred just before the first membership change.
-    var outgoing = replacement.old
+    var pendingTransferSource = replacement.old
     var steps: [PlanStep] = []
     func appendMembershipChange(_ text: String) {
-      steps.append(PlanStep(text).afterLeadershipTransfer(from: outgoing, in: cluster))
-      outgoing = nil
+      steps.append(PlanStep(text).afterLeadershipTransfer(from: pendingTransferSource, in: cluster))
+      pendingTransferSource = nil
     }
 
     if let old = replacement.old, replacement.removesFirst { appendMembershipChange(removalStep(of: old, cluster)) }
@@ -191,21 +192,21 @@ struct MemberReplacement {
 
   /// Adds the learner unless it already exists. Removes the old member first if the replacement requires that.
   private func registerLearner(on operation: RollingOperation) async throws -> Member {
-    operation.resumePoint = RollingOperation.ResumePoint(command: original)
+    operation.resumePoint = RollingOperation.ResumePoint(command: originalCommand)
     if let old = replacement.old, replacement.removesFirst { try await prepare(for: .remove(old), on: operation) }
     if replacement.new == nil { try await prepare(for: .add(replacing: replacement.old), on: operation) }
     // Don't stop between the removal and the addition, when the cluster has no record of the member's name or URL.
     return try await withoutInterruption { interruption in
       if let old = replacement.old, replacement.removesFirst {
-        try await remove(old, on: operation, unless: interruption)
+        try await remove(old, on: operation, interruptedBy: interruption)
         operation.resumePoint = RollingOperation.ResumePoint(
-          done: "removed \(old.title)", command: replacement.addition)
+          done: "removed \(old.title)", command: replacement.additionCommand)
       }
       let new: Member
       if let existing = replacement.new {
         new = existing
       } else {
-        new = try await add(on: operation, unless: replacement.removesFirst ? nil : interruption)
+        new = try await add(on: operation, interruptedBy: replacement.removesFirst ? nil : interruption)
       }
       operation.resumePoint = resumePointAfterAddition
       return new
@@ -220,7 +221,7 @@ struct MemberReplacement {
     // Prefer to resume with `member add`. If the member is already promoted, `member replace` would replace it again.
     return RollingOperation.ResumePoint(
       done: changes.isEmpty ? nil : changes.joined(separator: " and "),
-      command: isRemovalPending ? original : replacement.addition)
+      command: isRemovalPending ? originalCommand : replacement.additionCommand)
   }
 
   /// Waits until the step is safe. Obstacles to the removal count only once it is the next membership change.
@@ -236,8 +237,8 @@ struct MemberReplacement {
     }
   }
 
-  private func remove(_ old: Member, on operation: RollingOperation, unless interruption: Latch) async throws {
-    try await changeMembership(on: operation, avoiding: old.id, unless: interruption) { cluster in
+  private func remove(_ old: Member, on operation: RollingOperation, interruptedBy interruption: Latch) async throws {
+    try await changeMembership(on: operation, avoiding: old.id, interruptedBy: interruption) { cluster in
       !cluster.members.contains { $0.id == old.id }
     } by: { endpoint in
       _ = try await operation.etcd.call(RPCs.memberRemove, .with { $0.id = old.id }, at: endpoint)
@@ -252,8 +253,8 @@ struct MemberReplacement {
     }
   }
 
-  private func add(on operation: RollingOperation, unless interruption: Latch?) async throws -> Member {
-    let cluster = try await changeMembership(on: operation, unless: interruption) {
+  private func add(on operation: RollingOperation, interruptedBy interruption: Latch?) async throws -> Member {
+    let cluster = try await changeMembership(on: operation, interruptedBy: interruption) {
       $0.member(at: replacement.urls) != nil
     } by: { endpoint in
       let request = MemberAddRequest.with {
@@ -270,7 +271,7 @@ struct MemberReplacement {
   /// Retries a membership change until the member list shows it. An error doesn't prove that it was not applied.
   @discardableResult
   private func changeMembership(
-    on operation: RollingOperation, avoiding member: UInt64? = nil, unless interruption: Latch?,
+    on operation: RollingOperation, avoiding member: UInt64? = nil, interruptedBy interruption: Latch?,
     until isApplied: (Observation) -> Bool,
     by call: (String) async throws -> Void
   ) async throws -> Observation {
@@ -337,7 +338,7 @@ struct MemberReplacement {
   }
 
   /// Waits until the new member has caught up, and promotes it unless it is meant to remain a learner.
-  private func promote(_ new: Member, on operation: RollingOperation) async throws -> Member {
+  private func waitAndPromote(_ new: Member, on operation: RollingOperation) async throws -> Member {
     // Under load the log keeps growing, so the learner only has to reach the index of the previous poll.
     var previousIndex: UInt64?
     var member = new
@@ -386,7 +387,7 @@ struct MemberReplacement {
 
 extension Replacement {
   /// The command that adds the new member, or resumes adding it.
-  fileprivate var addition: ResumeCommand {
+  fileprivate var additionCommand: ResumeCommand {
     let flags = promotes ? ["--wait"] : ["--wait", "--learner"]
     return ResumeCommand(command: .memberAdd, arguments: [name, urls.joined(separator: ",")], flags: flags)
   }

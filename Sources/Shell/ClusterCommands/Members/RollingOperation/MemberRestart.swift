@@ -74,9 +74,9 @@ private struct MemberRestart {
 
   func run() async throws {
     let preflight = try await RollingOperation.preflight(for: invocation, to: "restart members")
-    try invocation.checkHasMemberProcesses()
+    try invocation.refuseSingleEmbeddedNode()
     let members = try selectedMembers(in: preflight)
-    invocation.noteIfDistributionManagesMembers()
+    invocation.informIfDistributionManagesMembers()
     try checkCanRestart(members, preflight)
     let cluster = await invocation.examiner(through: invocation.etcd).comparingDataBeforeRestart(in: preflight)
     try Task.checkCancellation()
@@ -136,7 +136,7 @@ private struct MemberRestart {
   }
 
   private func plan(for members: [Member], _ cluster: Observation) -> RollingOperation.Plan {
-    var plan = RollingOperation.Plan(stoppedMembers: members)
+    var plan = RollingOperation.Plan(membersToStop: members)
     for member in members {
       var text = "restart \(member.title)"
       if !cluster.works(member) {
@@ -206,7 +206,7 @@ private struct MemberRestart {
     if members.contains(where: cluster.works) {
       try RollingOperation.checkNoAdditionIsPending(to: "restart members", cluster)
     }
-    // A cluster of two would never regain quorum if its members could not reconnect.
+    // Refuse if the members of a cluster of two might not reconnect, because it would never regain quorum.
     if cluster.needsEveryVoter, cluster.members.count > 1, let obstacle = cluster.objectionToBreakingLinks {
       throw RollingOperation.refusal(to: "restart members", because: obstacle, cluster)
     }
@@ -249,7 +249,7 @@ private struct MemberRestart {
         ])
       }
     }
-    // A restarted member serves no requests until the cluster has quorum, so waiting for it would never end.
+    // Skip the wait if this member alone cannot restore quorum, because it serves no requests until then.
     if !isLast, let voters = cluster.voters, voters.up + 1 < voters.quorum {
       operation.report("\(member.title) can't be checked until there is a quorum", ["name": .text(member.title)])
       return nil
@@ -283,7 +283,7 @@ private struct MemberRestart {
     var plain = "\(member.title) is back online"
     let version = probe?.version
     if let probe, let before, probe.metrics != nil, before.metrics != nil, probe.isEtch != before.isEtch {
-      // etch reports the etcd release that it is compatible with, which would look like a downgrade.
+      // Name the programs, because etch reports the etcd release that it emulates, which would look like a downgrade.
       let programs = [probe, before].map { $0.isEtch ? "etch" : "etcd \($0.version ?? "")" }
       sentence += ", and runs \(programs[0]) instead of \(programs[1])"
       plain = sentence
@@ -354,7 +354,7 @@ extension Member {
 }
 
 extension Invocation {
-  func checkHasMemberProcesses() throws(ShellError) {
+  func refuseSingleEmbeddedNode() throws(ShellError) {
     guard session.node.isEmbedded, session.node.lab == nil else { return }
     throw ShellError(
       "\(command.name) needs a cluster; this is a single embedded node",

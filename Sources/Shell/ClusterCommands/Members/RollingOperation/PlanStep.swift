@@ -4,13 +4,13 @@ import EtcdAPI
 /// One line in the plan of a ``RollingOperation``.
 struct PlanStep {
   /// The text in the `steps` field of a dry run. Scripts may depend on it.
-  let field: String
+  let scriptText: String
   /// The text in the printed plan.
   let text: String
 
-  init(_ field: String, plainly text: String? = nil) {
-    self.field = field
-    self.text = text ?? field
+  init(_ scriptText: String, plainly text: String? = nil) {
+    self.scriptText = scriptText
+    self.text = text ?? scriptText
   }
 
   /// Mentions the leadership transfer that precedes this step if the member is the leader.
@@ -18,6 +18,6 @@ struct PlanStep {
     guard let member, cluster.leads(member), cluster.nextLeader(after: member, preferring: []) != nil else {
       return self
     }
-    return PlanStep("hand over the lead, and \(field)", plainly: "transfer leadership, then \(text)")
+    return PlanStep("hand over the lead, and \(scriptText)", plainly: "transfer leadership, then \(text)")
   }
 }

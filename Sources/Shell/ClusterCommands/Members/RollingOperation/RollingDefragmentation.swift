@@ -35,7 +35,7 @@ struct RollingDefragmentation {
     }
     let defragmentation = RollingDefragmentation(plan, acceptsPause: cluster.needsEveryVoter)
     var operationPlan = RollingOperation.Plan(
-      steps: defragmentation.steps(cluster), warnings: plan.warnings, stoppedMembers: plan.members)
+      steps: defragmentation.steps(cluster), warnings: plan.warnings, membersToStop: plan.members)
     if cluster.needsEveryVoter, !invocation.session.node.isEmbedded { operationPlan.warnings.append(pauseWarning) }
     try await RollingOperation.run(operationPlan, for: invocation, after: cluster) { operation in
       try await defragmentation.run(on: operation, resumedBy: ResumeCommand(command: .defrag, flags: ["--rolling"]))
@@ -155,7 +155,7 @@ struct RollingDefragmentation {
     if error.isLoginTimeout { return ShellError(message, cause: error.cause, remedy: error.remedy) }
     if error.isTimeoutAfterDelivery {
       return ShellError(
-        message, cause: EndpointDefragmentation.mayStillRun(at: probe.name),
+        message, cause: EndpointDefragmentation.timeoutCause(at: probe.name),
         remedy: "check the member's log, and wait until it responds")
     }
     let remedy = "check the member's log, and make sure that its disk has space for a second copy of the database"

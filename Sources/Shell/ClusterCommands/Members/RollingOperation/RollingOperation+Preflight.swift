@@ -91,7 +91,7 @@ extension RollingOperation {
 extension Invocation {
   /// Tells the user if etch cannot verify that the cluster keeps quorum without one of the members. This is a note
   /// instead of a warning, because a script may deliberately connect to just one follower.
-  func noteUnverifiedQuorum(without members: [Member], in cluster: Observation) throws(ShellError) {
+  func informOfUnverifiedQuorum(without members: [Member], in cluster: Observation) throws(ShellError) {
     guard let doubt = members.compactMap(cluster.doubt(aboutStopping:)).first else { return }
     try session.notePossibleMistake(Warning(doubt, remedy: "to check, add the leader's address to --endpoints"))
   }

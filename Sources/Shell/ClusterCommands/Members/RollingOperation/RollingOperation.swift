@@ -21,10 +21,10 @@ final class RollingOperation: Sendable {
     var warnings: [String] = []
     var notes: [String] = []
     /// The members that the steps take out of service, one at a time.
-    var stoppedMembers: [Member] = []
+    var membersToStop: [Member] = []
     var peerURLWarnings: [PeerURLWarning] = []
     /// An irreversible consequence, printed above the confirmation question.
-    var loss: String?
+    var irreversibleEffect: String?
     /// True if a standalone node has to grow into a cluster before the first step.
     var needsCluster = false
     /// Fields that a dry run reports in addition to the steps.
@@ -59,7 +59,7 @@ final class RollingOperation: Sendable {
   /// Long enough for an election, and for a member that has just started to connect to all others.
   private static let settlingTime = Duration.seconds(20)
   /// How long a step is postponed for work that it would interrupt, such as a backup.
-  private static let postponementMax = Duration.seconds(60)
+  private static let maxPostponement = Duration.seconds(60)
 
   let invocation: Invocation
   private let initialObservation: Observation
@@ -94,13 +94,13 @@ final class RollingOperation: Sendable {
     let findings = Diagnosis(cluster).rollingWarnings.map(\.text).filter { !plan.warnings.contains($0) }
     for warning in plan.warnings + findings { try invocation.warn(warning) }
     try invocation.warn(of: plan.peerURLWarnings)
-    try invocation.noteUnverifiedQuorum(without: plan.stoppedMembers, in: cluster)
+    try invocation.informOfUnverifiedQuorum(without: plan.membersToStop, in: cluster)
     plan.notes.forEach(invocation.note)
     if invocation.flags[dryRun] {
-      return invocation.report(plan.fields + ["steps": .texts(plan.steps.map(\.field))]) {}
+      return invocation.report(plan.fields + ["steps": .texts(plan.steps.map(\.scriptText))]) {}
     }
     var question = Question("Run these steps?")
-    if let loss = plan.loss { question.facts = [invocation.console.fitted(loss.escapingControls)] }
+    if let loss = plan.irreversibleEffect { question.facts = [invocation.console.fitted(loss.escapingControls)] }
     try await invocation.confirm(question, otherwise: "nothing was changed")
     invocation.console.flush()
     if plan.needsCluster { try await invocation.session.growIntoCluster() }
@@ -234,7 +234,7 @@ final class RollingOperation: Sendable {
 
   private func examine(before step: RollingStep) async throws -> Observation {
     var cluster = await client.examiner.examineWithProcesses()
-    // The links between followers take seconds to check, and matter only when one of them has to become the leader.
+    // Check the links between followers only if one of them has to become the leader, because that takes seconds.
     if let member = step.member, cluster.leads(member) { cluster = await client.examiner.examineLinks(after: cluster) }
     try Task.checkCancellation()
     try checkWatchedMembers(in: remember(cluster))
@@ -248,7 +248,7 @@ final class RollingOperation: Sendable {
     guard let hazard = diagnosis.hazard(before: step) else { return nil }
     switch hazard.response {
     case .postpone:
-      return waited < min(timeLimit, Self.postponementMax) ? hazard.finding.text : nil
+      return waited < min(timeLimit, Self.maxPostponement) ? hazard.finding.text : nil
     case .wait where waited < timeLimit:
       return hazard.finding.text
     case .wait, .refuse:
@@ -381,7 +381,7 @@ final class RollingOperation: Sendable {
       try Task.checkCancellation()
       try checkWatchedMembers(in: cluster)
       guard let reason = try await reasonToWait(cluster) else { return cluster }
-      var note = reason
+      var progressText = reason
       // Only members that are down count. In a cluster of two, the other member is expected to have no leader.
       let isDown = { (other: Member) in cluster.condition(of: other) == .down }
       if let member, let failures = describeFailures(in: cluster, except: member, hasFailed: isDown) {
@@ -390,7 +390,7 @@ final class RollingOperation: Sendable {
             "stopped, because another member has failed",
             plainly: "the operation stopped because another member failed", cause: failures)
         }
-        note = "\(failures); do not stop any other member"
+        progressText = "\(failures); do not stop any other member"
       } else {
         othersLastUp = .now
       }
@@ -398,7 +398,7 @@ final class RollingOperation: Sendable {
         throw ShellError(
           "gave up after \(GoValue.text(limit))", plainly: "timed out after \(GoValue.text(limit))", cause: reason)
       }
-      try await progress.pause(showing: note)
+      try await progress.pause(showing: progressText)
     }
   }
 
