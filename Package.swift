@@ -241,26 +241,18 @@ let package = Package(
         linkerSettings: [
           .unsafeFlags(["-Xlinker", "--no-export-dynamic"], .when(platforms: [.linux], configuration: .release))
         ]),
+      .executableTarget(name: "LoadBench", dependencies: ["Platform"], path: "Tests/Benchmarks/LoadBench"),
+    ],
+    tests(
+      "Shared",
       // Separate from TestSupport, so that the simulation can be built without Swift Testing.
-      .target(name: "DiskSimulation", dependencies: ["DiskIO"], path: "Tests/DiskSimulation"),
-      .target(name: "CTestLoader", path: "Tests/CTestLoader", publicHeadersPath: "."),
+      .target(name: "DiskSimulation", dependencies: ["DiskIO"]),
+      .target(name: "CTestLoader", publicHeadersPath: "."),
       .target(
         name: "TestSupport",
-        dependencies: ["CTestLoader", "EtcdAPI", "DiskIO", "DiskSimulation", crypto, cryptoExtras, logging],
-        path: "Tests/TestSupport"),
-      .executableTarget(name: "LoadBench", dependencies: ["Platform"], path: "Tests/Benchmarks/LoadBench"),
-      .executableTarget(
-        name: "Simulation", dependencies: ["EtcdServer", "EtcdState", "EtcdAPI", "DiskIO", "DiskSimulation"],
-        path: "Tests/Simulation"),
-      .testTarget(name: "TestSupportTests", dependencies: ["DiskIO", "TestSupport"]),
-      .testTarget(name: "SimulationTests", dependencies: ["Simulation", "EtcdServer", "EtcdAPI", "TestSupport"]),
-      .testTarget(
-        name: "EndToEndTests",
-        dependencies: [
-          "etch", "Documents", "EtcdAPI", "GRPCWire", "EtcdServer", "Keyspace", "EtcdClient", "Connections",
-          "ShellCore", "EtcdShell", "TestSupport", "Diagnosis", protobuf, nioCore, nioPosix,
-        ], exclude: ["Released"]),
-    ],
+        dependencies: ["CTestLoader", "EtcdAPI", "DiskIO", "DiskSimulation", crypto, cryptoExtras, logging]),
+      .testTarget(name: "TestSupportTests", dependencies: ["DiskIO", "TestSupport"])
+    ),
     tests(
       "Support",
       .testTarget(name: "PlatformTests", dependencies: ["Platform"]),
@@ -358,6 +350,18 @@ let package = Package(
           "Scripts/ScriptStories.txt", "Stories.txt", "Table/Formats.txt", "Table/Modes.txt",
         ])
     ),
+    tests(
+      "System",
+      .executableTarget(
+        name: "Simulation", dependencies: ["EtcdServer", "EtcdState", "EtcdAPI", "DiskIO", "DiskSimulation"]),
+      .testTarget(name: "SimulationTests", dependencies: ["Simulation", "EtcdServer", "EtcdAPI", "TestSupport"]),
+      .testTarget(
+        name: "EndToEndTests",
+        dependencies: [
+          "etch", "Documents", "EtcdAPI", "GRPCWire", "EtcdServer", "Keyspace", "EtcdClient", "Connections",
+          "ShellCore", "EtcdShell", "TestSupport", "Diagnosis", protobuf, nioCore, nioPosix,
+        ], exclude: ["Released"])
+    ),
   ].flatMap { $0 },
   swiftLanguageModes: [.v6]
 )
@@ -384,7 +388,7 @@ let interopTests = Target.testTarget(
   ])
 switch Context.environment["ETCH_TEST_TIER"] ?? "" {
 case "", "everyday": break
-case "merge", "release": package.targets.append(interopTests)
+case "merge", "release": package.targets += tests("System", interopTests)
 case let tier: fatalError("ETCH_TEST_TIER is '\(tier)'; use everyday, merge or release")
 }
 
@@ -419,7 +423,8 @@ func optimisations(of module: String) -> [SwiftSetting] {
   return settings
 }
 
-func tests(_ layer: String, _ targets: Target...) -> [Target] {
-  for target in targets { target.path = "Tests/\(layer)/\(target.name)" }
+/// The targets in one folder of `Tests`.
+func tests(_ folder: String, _ targets: Target...) -> [Target] {
+  for target in targets { target.path = "Tests/\(folder)/\(target.name)" }
   return targets
 }

@@ -15,7 +15,7 @@ from typing import Any, Self
 
 from processes import Command, Failure, cpu_seconds, require
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Harness"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Shared/Harness"))
 from servers import free_port as free_port, is_ready  # noqa: E402
 
 JSON = dict[str, Any]

@@ -8,7 +8,7 @@ from typing import Self
 
 from processes import Command, require
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Harness"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Shared/Harness"))
 from pseudo_terminal import PseudoTerminal  # noqa: E402
 
 
