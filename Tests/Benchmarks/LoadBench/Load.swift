@@ -7,12 +7,14 @@ struct Load {
   /// From `/load/000/0000` on: 10,000 keys in each directory, or all in one if the separator is not a slash.
   static func key(_ number: Int, separator: Unicode.Scalar = "/") -> [UInt8] {
     var key = Array("/load/000/0000".utf8)
-    key[9] = UInt8(ascii: separator)
+    // Replaces the zeros with the number's digits, from the right. Formatting a string would slow the load down.
     var rest = number
-    for place in [13, 12, 11, 10, 8, 7, 6] {
-      key[place] += UInt8(rest % 10)
+    for index in key.indices.reversed() where key[index] == UInt8(ascii: "0") {
+      key[index] += UInt8(rest % 10)
       rest /= 10
     }
+    let separatorIndex = "/load/000".utf8.count
+    key[separatorIndex] = UInt8(ascii: separator)
     precondition(rest == 0, "there are 10,000,000 keys")
     return key
   }

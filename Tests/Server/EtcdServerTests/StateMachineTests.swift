@@ -84,10 +84,11 @@ import Testing
   @Test("A batch with long writes has the effect of its commands, each applied once")
   func longWrites() throws {
     let fill = LogCommand.txn(TxnRequest((0..<1100).map { .put("k\($0)", lease: .max) }))
+    let revoke = LogCommand.leaseRevoke(.with { $0.id = .max })
+    let shortPut = LogCommand.put(PutRequest("k", "1"))
     let commands: [LogCommand] = [
       .leaseGrant(.with { ($0.id, $0.ttl) = (.max, 1000) }), fill, .put(PutRequest("a", "1")),
-      .deleteRange(DeleteRangeRequest("k", "l")), fill, .leaseRevoke(.with { $0.id = .max }), fill,
-      .put(PutRequest("k", "1")),
+      .deleteRange(DeleteRangeRequest("k", "l")), fill, revoke, fill, shortPut,
     ]
     let entries = zip(1..., commands).map {
       AppliedEntry(position: LogPosition(index: $0, term: 1), command: $1, caller: .root)
@@ -95,9 +96,17 @@ import Testing
     let stateMachine = try stateMachine()
     let watch = try stateMachine.openWatch(WatchTable.Interest(range: KeyRange(key: [0], rangeEnd: [0]))).id
     _ = stateMachine.apply(entries[..<5])
-    #expect(stateMachine.takesLong([commands[5]]) && !stateMachine.takesLong([commands[7]]))
-    let failures = stateMachine.apply(entries[1...]).results.map { (try? $0.get()) == nil }
-    #expect(failures == [false, false, false, false, false, true, false])
+    #expect(stateMachine.takesLong([revoke]) && !stateMachine.takesLong([shortPut]))
+
+    // The second batch repeats four entries of the first. Only the last fill fails, because its lease is gone.
+    let secondBatch = entries[1...]
+    let indexOfLastFill = 6
+    let results = stateMachine.apply(secondBatch).results
+    #expect(results.count == secondBatch.count)
+    for (index, result) in zip(secondBatch.indices, results) {
+      let hasFailed = (try? result.get()) == nil
+      #expect(hasFailed == (index == indexOfLastFill), "command \(index)")
+    }
 
     var expected = ClusterState()
     for command in commands { _ = expected.apply(command, by: .root) }

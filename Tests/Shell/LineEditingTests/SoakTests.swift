@@ -100,15 +100,24 @@ struct SoakTests {
     terminal.resize(columns: 60, rows: 8)
     // Ctrl-C cancels a line being edited, also during a search. Between lines it does nothing, and after ^V it is
     // inserted. The word is different each time, because an older one may reappear from the history.
-    var silence = 0.0
-    var patience = 0.0
-    while silence < 30, !Task.isCancelled {
-      patience += 1
-      let (word, length) = ("settled-\(UInt32.random(in: 0...UInt32.max))", terminal.output.utf8.count)
-      terminal.type("\u{3}\(word)\r")
-      if (try? terminal.wait(for: "read \"\(word)\"", seconds: patience)) != nil { return }
-      if (try? terminal.waitForExit(seconds: 0.1)) != nil { break }
-      silence = terminal.output.utf8.count == length ? silence + patience : 0
+    let controlC = "\u{3}"
+    var secondsWithoutOutput = 0.0
+    var secondsToWait = 1.0
+    while secondsWithoutOutput < 30, !Task.isCancelled {
+      let word = "settled-\(UInt32.random(in: 0...UInt32.max))"
+      let outputSizeBefore = terminal.output.utf8.count
+      terminal.type(controlC + word + "\r")
+      let answer = try? terminal.wait(for: "read \"\(word)\"", seconds: secondsToWait)
+      if answer != nil { return }
+      let exitStatus = try? terminal.waitForExit(seconds: 0.1)
+      if exitStatus != nil { break }
+
+      if terminal.output.utf8.count == outputSizeBefore {
+        secondsWithoutOutput += secondsToWait
+      } else {
+        secondsWithoutOutput = 0
+      }
+      secondsToWait += 1
     }
     throw Program.Failure("no answer; the screen shows\n\(terminal.screen.text)")
   }

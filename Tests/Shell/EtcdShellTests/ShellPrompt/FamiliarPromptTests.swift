@@ -10,14 +10,15 @@ struct FamiliarPromptTests {
   }
 
   @Test func readsRunAndWritesWaitForEnter() throws {
+    let clearLine = "\u{15}"  // Ctrl-U
     let terminal = try prompt()
     try terminal.wait(for: "type connect")
     try terminal.enter("put /a first", expecting: "OK")
     for (line, correction) in [("delete /a", "del /a"), ("put /a second;", "put /a second")] {
-      // The second Enter was typed before the correction appeared, so it must not accept it.
+      // The second Enter was typed before the correction appeared, so it must not accept the correction.
       try terminal.enter(line + "\r", expecting: "Ctrl-C to cancel")
       try terminal.wait(for: correction)
-      try terminal.enter("\u{15}cat /a", expecting: "first\r\n")
+      try terminal.enter(clearLine + "cat /a", expecting: "first\r\n")
     }
     try terminal.enter("!!", expecting: "first\r\n")
     try terminal.enter("setex /b 600 third", expecting: "put /b third --ttl 600")
