@@ -251,7 +251,23 @@ let package = Package(
       .target(
         name: "TestSupport",
         dependencies: ["CTestLoader", "EtcdAPI", "DiskIO", "DiskSimulation", crypto, cryptoExtras, logging]),
-      .testTarget(name: "TestSupportTests", dependencies: ["DiskIO", "TestSupport"])
+      .testTarget(name: "TestSupportTests", dependencies: ["DiskIO", "TestSupport"]),
+      // These three have no tests. They are test targets, because a release build of any other forbids `@testable`.
+      .testTarget(
+        name: "GRPCTestSupport", dependencies: ["GRPCWire", "TestSupport", nioCore, nioPosix, nioHPACK, nioSSL]),
+      .testTarget(
+        name: "ServerTestSupport",
+        dependencies: [
+          "DiskIO", "EtcdAPI", "GRPCWire", "TransportSecurity", "EtcdState", "EtcdServer", "Recovery", "PeerTransport",
+          "EtcdServices", "EtcdClient", "TestSupport", protobuf, nioCore, nioPosix, nioSSL, crypto, cryptoExtras,
+        ]),
+      .testTarget(
+        name: "ShellTestSupport",
+        dependencies: [
+          "ProtobufWire", "GoText", "Documents", "EtcdAPI", "EtcdServer", "Recovery", "EmbeddedCluster", "Keyspace",
+          "EtcdClient", "LineEditing", "ShellLanguage", "StoredValues", "ShellOutput", "ShellTerminal", "ShellInput",
+          "Connections", "ShellCore", "KeyCommands", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport", protobuf,
+        ])
     ),
     tests(
       "Support",
@@ -260,6 +276,7 @@ let package = Package(
       .testTarget(name: "GoTextTests", dependencies: ["GoText"]),
       .testTarget(name: "DocumentsTests", dependencies: ["Documents", "JSONSyntax", "TestSupport", yams]),
       .testTarget(name: "MetricsTests", dependencies: ["Metrics"]),
+      .testTarget(name: "RegularExpressionsTests", dependencies: ["ShellLanguage", "KeyCommands", "TestSupport"]),
       .testTarget(name: "RoffTests", dependencies: ["Roff"])
     ),
     tests(
@@ -270,10 +287,13 @@ let package = Package(
     ),
     tests(
       "Wire",
-      .testTarget(name: "EtcdAPITests", dependencies: ["EtcdAPI", "TestSupport", protobuf]),
+      .testTarget(name: "EtcdAPITests", dependencies: ["EtcdAPI", "EtcdServer", "TestSupport", protobuf]),
       .testTarget(
         name: "GRPCWireTests",
-        dependencies: ["GRPCWire", "TestSupport", "Platform", nioCore, nioPosix, nioHPACK, nioSSL])
+        dependencies: ["Platform", "GRPCWire", "TestSupport", "GRPCTestSupport", nioCore, nioPosix, nioSSL]),
+      .testTarget(
+        name: "TransportSecurityTests",
+        dependencies: ["EtcdAPI", "TransportSecurity", "EtcdClient", "TestSupport", "ServerTestSupport", nioSSL])
     ),
     tests(
       "State",
@@ -292,34 +312,48 @@ let package = Package(
       .testTarget(
         name: "EtcdServerTests",
         dependencies: [
-          "EtcdServer", "Recovery", "EtcdClient", "TestSupport", "ProtobufWire", "DiskIO", "WAL", "EtcdAPI", "MVCC",
-          "EtcdState", crypto, cryptoExtras, protobuf,
+          "ProtobufWire", "DiskIO", "WAL", "EtcdAPI", "MVCC", "EtcdState", "EtcdServer", "EtcdClient", "TestSupport",
+          "ServerTestSupport", protobuf, cryptoExtras,
+        ]),
+      .testTarget(
+        name: "RecoveryTests",
+        dependencies: [
+          "DiskIO", "WAL", "EtcdAPI", "EtcdState", "EtcdServer", "Recovery", "TestSupport", "ServerTestSupport",
         ]),
       .testTarget(
         name: "PeerTransportTests",
         dependencies: [
-          "PeerTransport", "EtcdServer", "EtcdState", "TransportSecurity", "EtcdAPI", "DiskIO", "TestSupport", nioCore,
+          "EtcdAPI", "TransportSecurity", "EtcdServer", "PeerTransport", "TestSupport", "ServerTestSupport", nioCore,
           nioPosix, nioSSL,
         ]),
       .testTarget(
         name: "EtcdServicesTests",
         dependencies: [
-          "etch", "EtcdServices", "JSONSyntax", "EtcdServer", "EtcdClient", "TransportSecurity", "EtcdAPI", "GRPCWire",
-          "TestSupport", "DiskIO", nioCore, nioPosix, nioSSL, crypto, protobuf,
+          "etch", "JSONSyntax", "DiskIO", "EtcdAPI", "GRPCWire", "EtcdServer", "EtcdServices", "EtcdClient",
+          "TestSupport", "ServerTestSupport", protobuf, nioCore, nioPosix,
         ]),
       .testTarget(
         name: "EmbeddedClusterTests",
         dependencies: ["EmbeddedCluster", "EtcdServer", "Recovery", "EtcdAPI", "DiskIO", "TestSupport"]),
       .testTarget(
         name: "ServerProcessTests",
-        dependencies: ["etch", "ServerProcess", "Documents", "EtcdServer", "EtcdAPI", "TestSupport", logging],
-        exclude: ["Released.txt"])
+        dependencies: [
+          "etch", "Documents", "EtcdAPI", "EtcdServer", "ServerProcess", "TestSupport", "ServerTestSupport", logging,
+        ], exclude: ["Released.txt"])
     ),
     tests(
       "Client",
       .testTarget(
+        name: "KeyspaceTests",
+        dependencies: [
+          "etch", "EtcdAPI", "EtcdServer", "Keyspace", "ShellLanguage", "ShellFlags", "ShellCore", "ShellPrompt",
+          "EtcdShell", "TestSupport", "ShellTestSupport", protobuf,
+        ]),
+      .testTarget(
         name: "EtcdClientTests",
-        dependencies: ["EtcdClient", "GRPCWire", "EtcdAPI", "TestSupport", nioCore, nioPosix]),
+        dependencies: [
+          "etch", "EtcdAPI", "GRPCWire", "EtcdClient", "TestSupport", "ServerTestSupport", nioCore, nioPosix,
+        ]),
       .testTarget(name: "DiagnosisTests", dependencies: ["Diagnosis", "EtcdAPI", "EtcdClient", "TestSupport"])
     ),
     tests(
@@ -330,24 +364,85 @@ let package = Package(
         dependencies: ["Platform", "LineEditing", "LineEditingDemo", "CEditline", "TestSupport"]),
       .testTarget(
         name: "ShellLanguageTests", dependencies: ["ShellLanguage", "Platform", "GoText", "TestSupport"]),
+      .testTarget(name: "VocabularyTests", dependencies: ["ShellLanguage", "Vocabulary", "ShellCore", "EtcdShell"]),
+      .testTarget(
+        name: "StoredValuesTests",
+        dependencies: [
+          "Documents", "ShellLanguage", "StoredValues", "ShellOutput", "KeyCommands", "TestSupport", "ShellTestSupport",
+        ]),
       .testTarget(
         name: "ShellOutputTests",
-        dependencies: ["ShellOutput", "StoredValues", "Documents", "ShellLanguage", "GoText", "EtcdAPI", "TestSupport"]),
+        dependencies: ["GoText", "Documents", "EtcdAPI", "ShellLanguage", "ShellOutput", "TestSupport"]),
+      .testTarget(
+        name: "ShellTerminalTests",
+        dependencies: [
+          "etch", "EtcdServer", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellCore", "EtcdShell",
+          "TestSupport", "ShellTestSupport",
+        ]),
+      .testTarget(name: "ShellInputTests", dependencies: ["etch", "TestSupport"]),
+      .testTarget(name: "ShellFlagsTests", dependencies: ["ShellLanguage", "ShellFlags", "ShellCore", "EtcdShell"]),
+      .testTarget(
+        name: "ConnectionsTests",
+        dependencies: [
+          "etch", "Documents", "EtcdAPI", "GRPCWire", "Keyspace", "Diagnosis", "ShellTerminal", "Connections",
+          "ShellCore", "EtcdShell", "TestSupport", "ShellTestSupport", protobuf, nioCore, nioPosix,
+        ]),
+      .testTarget(
+        name: "KeyFileFormatsTests",
+        dependencies: [
+          "etch", "Documents", "EtcdAPI", "EtcdServer", "Keyspace", "ShellLanguage", "ShellOutput", "ShellInput",
+          "KeyFileFormats", "ShellCore", "KeyCommands", "EtcdShell", "TestSupport", "ShellTestSupport", protobuf,
+        ]),
+      .testTarget(
+        name: "ShellCoreTests",
+        dependencies: [
+          "etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "Diagnosis", "ShellLanguage", "ShellOutput",
+          "ShellTerminal", "ShellInput", "ShellFlags", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell",
+          "TestSupport", "ShellTestSupport", protobuf,
+        ], exclude: ["Secrets.tsv", "SecretsInDocuments.tsv"]),
+      .testTarget(
+        name: "KeyCommandsTests",
+        dependencies: [
+          "etch", "ProtobufWire", "Documents", "EtcdAPI", "EtcdServer", "Keyspace", "EtcdClient", "ShellLanguage",
+          "StoredValues", "ShellOutput", "ShellInput", "ShellCore", "KeyCommands", "ClusterCommands", "EtcdShell",
+          "TestSupport", "ShellTestSupport", protobuf,
+        ]),
+      .testTarget(
+        name: "ClusterCommandsTests",
+        dependencies: [
+          "etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "EtcdClient", "Diagnosis", "ShellLanguage",
+          "ShellOutput", "ShellTerminal", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell", "TestSupport",
+          "ShellTestSupport", protobuf,
+        ]),
+      .testTarget(
+        name: "BrowseTests",
+        dependencies: [
+          "etch", "EtcdAPI", "EtcdServer", "Keyspace", "LineEditing", "ShellLanguage", "ShellTerminal", "ShellCore",
+          "KeyCommands", "Browse", "EtcdShell", "TestSupport", "ShellTestSupport",
+        ]),
+      .testTarget(
+        name: "ShellHelpTests",
+        dependencies: [
+          "etch", "Diagnosis", "ShellLanguage", "Vocabulary", "ShellOutput", "ShellFlags", "ShellCore", "ShellHelp",
+          "EtcdShell", "TestSupport", "ShellTestSupport",
+        ]),
+      .testTarget(
+        name: "ShellPromptTests",
+        dependencies: [
+          "etch", "EtcdAPI", "EtcdServer", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellCore",
+          "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport",
+        ], exclude: ["Highlights.txt", "Hints.txt"]),
       .testTarget(
         name: "EtcdShellTests",
         dependencies: [
-          "etch", "EtcdShell", "Browse", "ClusterCommands", "KeyCommands", "ShellCore", "ShellTerminal", "Keyspace",
-          "ShellLanguage", "ShellOutput", "EmbeddedCluster", "EtcdServer", "EtcdAPI", "EtcdClient", "Diagnosis",
-          "LineEditing", "GoText", "Documents", "Platform", "TestSupport", "ShellInput", "ShellFlags", "Recovery",
-          "Connections",
-          "KeyFileFormats", "ShellHelp", "ShellPrompt", "Vocabulary", "StoredValues", "ProtobufWire", protobuf,
+          "etch", "Platform", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "ShellLanguage", "ShellOutput",
+          "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore", "ShellHelp", "ShellPrompt",
+          "EtcdShell", "TestSupport", "ShellTestSupport", protobuf,
         ],
         exclude: [
-          "BadInput.txt", "ClusterStories.txt", "ShellPrompt/Highlights.txt", "ShellPrompt/Hints.txt",
-          "Launch/IsolationStories.txt",
-          "Launch/LaunchStories.txt", "Scripts/ChildProgramStories.txt",
-          "Released.txt", "ShellCore/Secrets.tsv", "ShellCore/SecretsInDocuments.tsv",
-          "Scripts/ScriptStories.txt", "Stories.txt", "Table/Formats.txt", "Table/Modes.txt",
+          "BadInput.txt", "ClusterStories.txt", "CommandTable/Formats.txt", "CommandTable/Modes.txt",
+          "Launch/IsolationStories.txt", "Launch/LaunchStories.txt", "Released.txt", "Scripts/ChildProgramStories.txt",
+          "Scripts/ScriptStories.txt", "Stories.txt",
         ])
     ),
     tests(
@@ -358,8 +453,8 @@ let package = Package(
       .testTarget(
         name: "EndToEndTests",
         dependencies: [
-          "etch", "Documents", "EtcdAPI", "GRPCWire", "EtcdServer", "Keyspace", "EtcdClient", "Connections",
-          "ShellCore", "EtcdShell", "TestSupport", "Diagnosis", protobuf, nioCore, nioPosix,
+          "etch", "EtcdAPI", "GRPCWire", "EtcdServer", "EtcdClient", "ShellCore", "EtcdShell", "TestSupport",
+          "ServerTestSupport", "ShellTestSupport", protobuf, nioCore, nioPosix,
         ], exclude: ["Released"])
     ),
   ].flatMap { $0 },
@@ -370,12 +465,11 @@ let package = Package(
 let interopTests = Target.testTarget(
   name: "InteropTests",
   dependencies: [
-    "etch", "EtcdShell", "ShellCore", "Keyspace", "EtcdClient", "EtcdAPI", "Documents", "TransportSecurity", "GRPCWire",
-    "TestSupport", "Connections", "ShellPrompt", "Platform", "DiskIO", "BoltFile", "AccessControl", "EtcdState",
-    "EtcdServer", "Recovery", "PeerTransport", "EtcdServices", "LineEditing", "ShellLanguage", "ShellOutput",
-    "ShellTerminal", "ClusterCommands", "ShellHelp", "EndToEndTests", "GRPCWireTests", "EtcdServerTests",
-    "PeerTransportTests", "EtcdServicesTests", "ServerProcessTests", "EtcdClientTests", "LineEditingTests",
-    "EtcdShellTests", nioCore, nioPosix, nioSSL, x509, protobuf, crypto, cryptoExtras,
+    "etch", "Platform", "Documents", "DiskIO", "BoltFile", "EtcdAPI", "GRPCWire", "TransportSecurity", "AccessControl",
+    "EtcdState", "EtcdServer", "PeerTransport", "EtcdServices", "Keyspace", "EtcdClient", "LineEditing",
+    "ShellLanguage", "ShellTerminal", "Connections", "ShellCore", "ShellHelp", "ShellPrompt", "EtcdShell",
+    "TestSupport", "GRPCTestSupport", "ServerTestSupport", "ShellTestSupport", protobuf, nioCore, nioPosix, nioSSL,
+    x509,
   ],
   exclude: [
     "Kubernetes/objects.yaml",

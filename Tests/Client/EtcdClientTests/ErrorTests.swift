@@ -1,19 +1,15 @@
-import EtcdAPI
 import EtcdClient
-import Foundation
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite("Error messages of the client", .timeLimit(.minutes(2)))
 struct ErrorTests {
-  func get(_ etcd: RemoteEtcd, _ request: RangeRequest = RangeRequest("a")) async -> EtcdError? {
-    await failure { () async throws(EtcdError) in try await etcd.range(request) }
-  }
-
   @Test("An unreachable endpoint is reported immediately")
   func refused() async throws {
     let port = FreePort.pick()
-    let error = await get(try RemoteEtcd("127.0.0.1:\(port)", command: .seconds(600)))
+    let error = await failureOfGet(on: try RemoteEtcd("127.0.0.1:\(port)", command: .seconds(600)))
     #expect(error?.code == .unavailable)
     #expect(error?.message == "cannot reach etcd at 127.0.0.1:\(port)")
     #expect(error?.cause == "connection refused: no server is listening there")
@@ -26,7 +22,7 @@ struct ErrorTests {
     let silent = SilentListener()
     let (a, c) = (FreePort.pick(), unknownHost)
     let etcd = try RemoteEtcd("127.0.0.1:\(a)", "http://127.0.0.1:\(silent.port)", "\(c):2379", command: .seconds(2))
-    let error = await get(etcd)
+    let error = await failureOfGet(on: etcd)
     #expect(
       error?.message
         == "cannot reach etcd at any of 127.0.0.1:\(a), http://127.0.0.1:\(silent.port), \(c):2379")
@@ -39,14 +35,14 @@ struct ErrorTests {
   @Test("A server that accepts the connection but sends nothing")
   func silentServer() async throws {
     let silent = SilentListener()
-    let error = await get(try RemoteEtcd("127.0.0.1:\(silent.port)", command: .seconds(2)))
+    let error = await failureOfGet(on: try RemoteEtcd("127.0.0.1:\(silent.port)", command: .seconds(2)))
     #expect(error?.connectionProblem == .handshakeTimeout)
     withExtendedLifetime(silent) {}
   }
 
   @Test("A missing socket file")
   func noSocket() async throws {
-    let error = await get(try RemoteEtcd("unix:///nowhere/etcd.sock"))
+    let error = await failureOfGet(on: try RemoteEtcd("unix:///nowhere/etcd.sock"))
     #expect(error?.message == "cannot reach etcd at unix:///nowhere/etcd.sock")
     #expect(error?.cause?.contains("no such file") == true, "\(error as Any)")
   }
@@ -55,7 +51,7 @@ struct ErrorTests {
   func deadForward() async throws {
     let relay = try await Relay(to: 1)
     try await relay.cut()
-    let error = await get(try RemoteEtcd("127.0.0.1:\(relay.port)"))
+    let error = await failureOfGet(on: try RemoteEtcd("127.0.0.1:\(relay.port)"))
     #expect(error?.cause == "the server closed the connection immediately")
     #expect(error?.remedy?.contains("check that etcd is running at the other end") == true)
     #expect(error?.connectionProblem == .network)

@@ -1,15 +1,13 @@
 import EtcdAPI
-import Foundation
 import TestSupport
 import Testing
 
 @testable import EtcdClient
+@testable import ServerTestSupport
 
 @Suite("Members that stand in for the given endpoint", .timeLimit(.minutes(5)))
 struct MemberFailoverTests {
-  let roster = MemberRoster()
-
-  func member(_ id: UInt64, at urls: String...) -> Member { .with { ($0.id, $0.clientUrls) = (id, urls) } }
+  private let roster = MemberRoster()
 
   @Test("A twin with the same IDs at a member's address is not trusted")
   func twin() async throws {
@@ -26,7 +24,7 @@ struct MemberFailoverTests {
     let header = try await etcd.put(PutRequest("a", "1")).header
     let twin = try await RemoteEtcd(urls[1]).status(StatusRequest(), at: urls[1]).header
     try #require(twin.clusterID == header.clusterID && twin.memberID == header.memberID)
-    roster.learn([member(header.memberID, at: urls[1]), member(2)], from: header, at: try Endpoint(urls[0]))
+    roster.learn([Member(header.memberID, at: urls[1]), Member(2)], from: header, at: try Endpoint(urls[0]))
     let list = MemberList(members: try #require(roster.cluster).members, header: header)
     etcd.memberDialer.learn(list, over: try #require(etcd.connector.live))
     await etcd.connector.failoverEndpoints?.verifyAddresses()
@@ -36,9 +34,9 @@ struct MemberFailoverTests {
 
   @Test("Neither a learner stands in, nor a member without TLS for an endpoint with it")
   func unfit() throws {
-    var learner = member(4, at: "https://d:2379")
+    var learner = Member(4, at: "https://d:2379")
     learner.isLearner = true
-    let members = [member(1, at: "https://a:2379"), member(2, at: "http://b:2379"), member(3, at: "https://c:2379")]
+    let members = [Member(1, at: "https://a:2379"), Member(2, at: "http://b:2379"), Member(3, at: "https://c:2379")]
     roster.learn(members + [learner], from: .with { $0.memberID = 1 }, at: try Endpoint("https://a:2379"))
     let etcd = try RemoteEtcd("https://a:2379") {
       ($0.roster, $0.tls) = (roster, RemoteEtcd.TLS())

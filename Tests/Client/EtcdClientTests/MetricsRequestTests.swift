@@ -5,6 +5,8 @@ import NIOCore
 import NIOPosix
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite(.timeLimit(.minutes(3)))
 struct MetricsRequestTests {
   private final class Responder: ChannelInboundHandler, Sendable {

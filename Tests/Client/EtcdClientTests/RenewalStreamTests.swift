@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdClient
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(3))) struct RenewalStreamTests {
   /// Answers a renewal with the number of its stream as the TTL.

@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdServer
+@testable import ServerTestSupport
 
 /// Tests the backend file of a data folder, which backups copy.
 @Suite(.timeLimit(.minutes(2))) struct CheckpointTests {
@@ -21,19 +22,19 @@ import Testing
   @Test("The backend file exists from the first start, and is complete after a shutdown")
   func wholeAfterStop() async throws {
     let disk = SimulatedDisk()
-    var node = try FolderStorageTests.boot(on: disk, checkpointLogSize: .max)
+    var node = try FolderNode.boot(on: disk, checkpointLogSize: .max)
     try await eventually { disk.paths.contains(Self.path) }
-    try await FolderStorageTests.put("a", "1", on: node)
+    try await FolderNode.put("a", "1", on: node)
     #expect(try keys(in: copy(on: disk)) == [])
     await node.close()
     let first = try copy(on: disk)
     #expect(try keys(in: first) == ["a"])
 
     // Without a change, the file isn't written again.
-    node = try FolderStorageTests.boot(on: disk)
+    node = try FolderNode.boot(on: disk)
     await node.close()
     #expect(try copy(on: disk).position == first.position)
-    #expect(try await FolderStorageTests.all(on: FolderStorageTests.boot(on: disk)) == ["a": "1"])
+    #expect(try await FolderNode.all(on: FolderNode.boot(on: disk)) == ["a": "1"])
   }
 
   @Test("A checkpoint that is sent as it is made has the bytes of its file", arguments: [0, 3, 900])
@@ -83,26 +84,26 @@ import Testing
   @Test("A shutdown on a full disk loses no acknowledged write")
   func fullAtStop() async throws {
     let disk = SimulatedDisk()
-    let node = try FolderStorageTests.boot(on: disk, checkpointLogSize: .max, segmentSize: 1 << 20)
+    let node = try FolderNode.boot(on: disk, checkpointLogSize: .max, segmentSize: 1 << 20)
     try await eventually { node.replicator?.lastCheckpoint.successCount == 1 }
-    try await FolderStorageTests.put("a", "1", on: node)
+    try await FolderNode.put("a", "1", on: node)
     disk.capacity = 0
     await node.close()
     disk.capacity = .max
     #expect(try keys(in: copy(on: disk)) == [])
-    #expect(try await FolderStorageTests.all(on: FolderStorageTests.boot(on: disk)) == ["a": "1"])
+    #expect(try await FolderNode.all(on: FolderNode.boot(on: disk)) == ["a": "1"])
   }
 
   @Test("Defragmentation shrinks the file before it is answered")
   func defragmentation() async throws {
     let disk = SimulatedDisk()
-    let node = try FolderStorageTests.boot(on: disk, checkpointLogSize: .max)
+    let node = try FolderNode.boot(on: disk, checkpointLogSize: .max)
     func defragment() async throws -> Int64 {
       _ = try await node.defragment(DefragmentRequest(), at: EtcdNode.endpoint)
       return try await node.status(StatusRequest(), at: EtcdNode.endpoint).dbSize
     }
     let filler = String(repeating: "x", count: 10_000)
-    for _ in 0..<50 { try await FolderStorageTests.put("a", filler, on: node) }
+    for _ in 0..<50 { try await FolderNode.put("a", filler, on: node) }
     #expect(try await defragment() > 500_000)
     _ = try await node.compact(.with { $0.revision = node.revision })
     #expect(try await defragment() < 100_000)
@@ -159,12 +160,12 @@ import Testing
   @Test("A folder with an empty backend file and a complete log can be opened")
   func emptyFile() async throws {
     let disk = SimulatedDisk()
-    let node = try FolderStorageTests.boot(on: disk, checkpointLogSize: .max, segmentSize: 1 << 20)
-    try await FolderStorageTests.put("a", "1", on: node)
+    let node = try FolderNode.boot(on: disk, checkpointLogSize: .max, segmentSize: 1 << 20)
+    try await FolderNode.put("a", "1", on: node)
     disk.crash()
     await node.close()
     try disk.replace(Self.path, with: [])
-    #expect(try await FolderStorageTests.all(on: FolderStorageTests.boot(on: disk)) == ["a": "1"])
+    #expect(try await FolderNode.all(on: FolderNode.boot(on: disk)) == ["a": "1"])
   }
 
   @Test("If the log can't be written, the node ends without answering")

@@ -1,9 +1,9 @@
-import DiskIO
 import EtcdAPI
 import TestSupport
 import Testing
 
 @testable import EtcdServer
+@testable import ServerTestSupport
 
 /// A segment has 64 kB, and a checkpoint is due after 16 kB: a thousandth of the real sizes.
 @Suite(.timeLimit(.minutes(5))) struct FileRetentionTests {
@@ -16,7 +16,7 @@ import Testing
     var retention = FileRetention()
     retention.walCount = maxWALs
     retention.keepsEverything = keepsEverything
-    return try FolderStorageTests.boot(
+    return try FolderNode.boot(
       on: disk, checkpointLogSize: 16 << 10, segmentSize: 64_000, runtime: runtime, retention: retention)
   }
 
@@ -81,7 +81,7 @@ import Testing
   @Test("A read-only node deletes nothing, even if a checkpoint is due by size")
   func readOnly() async throws {
     try await write(
-      kilobytes: 50, to: FolderStorageTests.boot(on: disk, checkpointLogSize: .max, runtime: runtime))
+      kilobytes: 50, to: FolderNode.boot(on: disk, checkpointLogSize: .max, runtime: runtime))
     disk.killProcess()
     try disk.open("/data/member/snap/peer-1.tmp", .create).close()
     let before = Set(disk.paths)

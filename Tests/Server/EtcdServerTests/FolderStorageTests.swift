@@ -1,43 +1,16 @@
-import Synchronization
 import DiskIO
 import EtcdAPI
 import EtcdState
 import Foundation
+import Synchronization
 import TestSupport
 import Testing
 
 @testable import EtcdServer
+@testable import ServerTestSupport
 
 /// Runs a node on a simulated disk that fails and loses power.
 @Suite(.timeLimit(.minutes(5))) struct FolderStorageTests {
-  static let folder = "/data"
-
-  /// Boots a node with small limits, so that a few hundred puts fill segments and need checkpoints.
-  static func boot(
-    on disk: any Disk, _ folder: String = folder, checkpointLogSize: Int = 8000, segmentSize: Int = 16 << 10,
-    runtime: any NodeRuntime = SystemRuntime(), retention: FileRetention = FileRetention()
-  ) throws -> EtcdNode {
-    let configuration = NodeConfiguration(.folder(folder))
-    let (storage, recovered) = try FolderStorage.open(
-      folder, on: disk, runtime: runtime, identity: configuration.identity, retention: retention,
-      checkpointLogSize: checkpointLogSize,
-      segmentSize: segmentSize)
-    return try EtcdNode.boot(
-      configuration, on: storage, recovered: recovered, in: NodeEnvironment(runtime: runtime, seed: 1))
-  }
-
-  static func put(_ key: String, _ value: String, on node: EtcdNode) async throws(EtcdError) {
-    _ = try await node.put(PutRequest(key, value))
-  }
-
-  static func all(on node: EtcdNode) async throws -> [String: String] {
-    let pairs = try await node.range(RangeRequest("\0", "\0")).kvs
-    return Dictionary(
-      uniqueKeysWithValues: pairs.map {
-        (String(decoding: $0.key, as: UTF8.self), String(decoding: $0.value, as: UTF8.self))
-      })
-  }
-
   @Test("Every acknowledged put survives disk errors and power failures")
   func crashes() async throws {
     var generator = SeededGenerator(seed: TestSeed.make())
@@ -48,8 +21,8 @@ import Testing
       var number = 0
       for _ in 0..<4 {
         disk.heal()
-        let node = try Self.boot(on: disk)
-        let found = try await Self.all(on: node)
+        let node = try FolderNode.boot(on: disk)
+        let found = try await FolderNode.all(on: node)
         for (key, values) in allowed {
           #expect(found[key].map { values.contains($0) } ?? values.contains("absent"), "\(key)")
         }
@@ -62,7 +35,7 @@ import Testing
           number += 1
           let value = "\(number)-" + String(repeating: "x", count: Int.random(in: 0..<600, using: &generator))
           do {
-            try await Self.put(key, value, on: node)
+            try await FolderNode.put(key, value, on: node)
             allowed[key] = [value]
           } catch {
             allowed[key, default: ["absent"]].insert(value)
@@ -82,19 +55,19 @@ import Testing
         let disk = SimulatedDisk(seed: UInt64(seed))
         for _ in 0..<2 {
           disk.fail(operation, after: count)
-          let node = try? Self.boot(on: disk)
+          let node = try? FolderNode.boot(on: disk)
           disk.crash()
           await node?.close()
         }
         disk.heal()
-        let node = try Self.boot(on: disk)
-        try await Self.put("a", "1", on: node)
+        let node = try FolderNode.boot(on: disk)
+        try await FolderNode.put("a", "1", on: node)
         let members = try await node.memberList(MemberListRequest()).members
         #expect(members.map(\.name) == ["default"], "\(operation) \(count) \(seed)")
         #expect(members.first?.clientUrls.isEmpty == false)
         disk.crash()
         await node.close()
-        #expect(try await Self.all(on: Self.boot(on: disk)) == ["a": "1"])
+        #expect(try await FolderNode.all(on: FolderNode.boot(on: disk)) == ["a": "1"])
       }
     }
   }
@@ -107,33 +80,33 @@ import Testing
       TxnRequest.with { $0.success = [RequestOp.with { $0.requestTxn = nested }] }
     }
     let sent: [UInt8] = try request.serializedBytes()
-    let node = try Self.boot(on: disk, runtime: SteppedRuntime())
+    let node = try FolderNode.boot(on: disk, runtime: SteppedRuntime())
     _ = try await node.txn(try TxnRequest(serializedBytes: sent))
-    try await Self.put("a", "1", on: node)
+    try await FolderNode.put("a", "1", on: node)
     disk.crash()
-    #expect(try await Self.all(on: Self.boot(on: disk)) == ["a": "1"])
+    #expect(try await FolderNode.all(on: FolderNode.boot(on: disk)) == ["a": "1"])
   }
 
   @Test("Concurrent puts survive a crash")
   func groups() async throws {
     let disk = SimulatedDisk()
-    let node = try Self.boot(on: disk, checkpointLogSize: .max)
+    let node = try FolderNode.boot(on: disk, checkpointLogSize: .max)
     try await withThrowingTaskGroup(of: Void.self) { group in
-      for index in 0..<200 { group.addTask { try await Self.put("k\(index)", "v", on: node) } }
+      for index in 0..<200 { group.addTask { try await FolderNode.put("k\(index)", "v", on: node) } }
       try await group.waitForAll()
     }
     disk.crash()
     await node.close()
-    #expect(try await Self.all(on: Self.boot(on: disk)).count == 200)
+    #expect(try await FolderNode.all(on: FolderNode.boot(on: disk)).count == 200)
   }
 
   @Test("A checkpoint replaces old log segments and has the same state")
   func checkpoints() async throws {
     let disk = SimulatedDisk()
-    var node = try Self.boot(on: disk)
+    var node = try FolderNode.boot(on: disk)
     let filler = String(repeating: "x", count: 500)
-    for index in 0..<300 { try await Self.put("k\(index % 30)", "\(index)\(filler)", on: node) }
-    let before = try await Self.all(on: node)
+    for index in 0..<300 { try await FolderNode.put("k\(index % 30)", "\(index)\(filler)", on: node) }
+    let before = try await FolderNode.all(on: node)
     let hash = try await node.hashKV(HashKVRequest(), at: EtcdNode.endpoint)
     await node.close()
     let paths = disk.paths
@@ -141,8 +114,8 @@ import Testing
     #expect(!paths.contains("/data/member/wal/0000000000000000-0000000000000000.wal"))
     #expect(paths.filter { $0.hasSuffix(".snap") }.count == 1)
     #expect(paths.filter { $0.hasSuffix(".tmp") }.isEmpty)
-    node = try Self.boot(on: disk)
-    #expect(try await Self.all(on: node) == before)
+    node = try FolderNode.boot(on: disk)
+    #expect(try await FolderNode.all(on: node) == before)
     #expect(try await node.hashKV(HashKVRequest(), at: EtcdNode.endpoint).hash == hash.hash)
     await node.close()
   }
@@ -150,26 +123,26 @@ import Testing
   @Test("On a full disk puts fail and reads work, until the node is restarted with free space")
   func fullDisk() async throws {
     let disk = SimulatedDisk()
-    var node = try Self.boot(on: disk)
-    try await Self.put("a", "1", on: node)
+    var node = try FolderNode.boot(on: disk)
+    try await FolderNode.put("a", "1", on: node)
     disk.capacity = 17_000
     var failure: EtcdError?
     for _ in 0..<300 where failure == nil {
-      do { try await Self.put("b", String(repeating: "x", count: 400), on: node) } catch { failure = error }
+      do { try await FolderNode.put("b", String(repeating: "x", count: 400), on: node) } catch { failure = error }
     }
     let error = try #require(failure)
     #expect(error.code == .resourceExhausted)
     #expect(error.cause?.hasSuffix(": No space left on device; this write may still take effect") == true)
     #expect(error.remedy?.contains("free some space") == true)
-    #expect(try await Self.all(on: node)["a"] == "1")
-    let refusal = await #expect(throws: EtcdError.self) { try await Self.put("c", "1", on: node) }
+    #expect(try await FolderNode.all(on: node)["a"] == "1")
+    let refusal = await #expect(throws: EtcdError.self) { try await FolderNode.put("c", "1", on: node) }
     #expect(refusal?.message == error.message)
     #expect(refusal?.cause?.hasSuffix(": No space left on device") == true)
     await node.close()
     disk.capacity = .max
-    node = try Self.boot(on: disk)
-    try await Self.put("c", "1", on: node)
-    #expect(try await Self.all(on: node)["a"] == "1")
+    node = try FolderNode.boot(on: disk)
+    try await FolderNode.put("c", "1", on: node)
+    #expect(try await FolderNode.all(on: node)["a"] == "1")
     await node.close()
   }
 
@@ -177,7 +150,7 @@ import Testing
   func refusals() async throws {
     let disk = SimulatedDisk()
     disk.isReadOnly = true
-    var error = try #require(throws: EtcdError.self) { try Self.boot(on: disk) }
+    var error = try #require(throws: EtcdError.self) { try FolderNode.boot(on: disk) }
     #expect(error.code == .permissionDenied)
     #expect(
       error.description == """
@@ -186,17 +159,17 @@ import Testing
           remedy: run etch as the directory's owner, or choose a directory that the current user can write to
         """)
     disk.isReadOnly = false
-    let node = try Self.boot(on: disk)
-    error = try #require(throws: EtcdError.self) { try Self.boot(on: disk) }
+    let node = try FolderNode.boot(on: disk)
+    error = try #require(throws: EtcdError.self) { try FolderNode.boot(on: disk) }
     #expect(error.code == .failedPrecondition)
     #expect(error.cause == "/data/member/lock is in use by process 4711")
     #expect(
       error.remedy
         == "choose another data directory, or use --endpoints to connect to the server that is using this directory")
-    for index in 0..<200 { try await Self.put("k\(index)", String(repeating: "x", count: 300), on: node) }
+    for index in 0..<200 { try await FolderNode.put("k\(index)", String(repeating: "x", count: 300), on: node) }
     await node.close()
     for path in disk.paths where path.hasSuffix(".wal") { try disk.remove(path) }
-    error = try #require(throws: EtcdError.self) { try Self.boot(on: disk) }
+    error = try #require(throws: EtcdError.self) { try FolderNode.boot(on: disk) }
     #expect(error.cause == "the database /data/member/snap/db exists, but there is no WAL in /data/member/wal")
   }
 
@@ -204,20 +177,20 @@ import Testing
   func failedCheckpoint() async throws {
     let disk = SimulatedDisk()
     // With one large segment, only the checkpoint renames files.
-    let node = try Self.boot(on: disk, segmentSize: 64 << 20, runtime: SteppedRuntime())
+    let node = try FolderNode.boot(on: disk, segmentSize: 64 << 20, runtime: SteppedRuntime())
     func errors() async throws -> [String] { try await node.status(StatusRequest(), at: EtcdNode.endpoint).errors }
     let filler = String(repeating: "x", count: 500)
     disk.fail(.rename, .full, systemText: "No space left on device")
     var puts = 0
     while try await errors().isEmpty, puts < 10_000 {
-      try await Self.put("k", "\(puts)\(filler)", on: node)
+      try await FolderNode.put("k", "\(puts)\(filler)", on: node)
       puts += 1
     }
     let reported = try await errors()
     #expect(reported.count == 1)
     #expect(reported.first?.hasPrefix("cannot write the checkpoint /data/member/snap/db: ") == true, "\(reported)")
     while try await !errors().isEmpty, puts < 20_000 {
-      try await Self.put("k", "\(puts)\(filler)", on: node)
+      try await FolderNode.put("k", "\(puts)\(filler)", on: node)
       puts += 1
     }
     #expect(try await errors().isEmpty)
@@ -233,11 +206,11 @@ import Testing
       let (storage, recovered) = try FolderStorage.open(
         folder, on: disk, identity: configuration.identity, checkpointLogSize: 8000, segmentSize: 16 << 10)
       let node = try EtcdNode.boot(configuration, on: storage, recovered: recovered)
-      for index in 0..<200 { try await Self.put("k\(index)", String(repeating: "x", count: 300), on: node) }
+      for index in 0..<200 { try await FolderNode.put("k\(index)", String(repeating: "x", count: 300), on: node) }
       await node.close()
     }
     try disk.rename("/b/member/snap/db", to: "/a/member/snap/db")
-    let error = try #require(throws: EtcdError.self) { try Self.boot(on: disk, "/a") }
+    let error = try #require(throws: EtcdError.self) { try FolderNode.boot(on: disk, "/a") }
     #expect(error.code == .failedPrecondition)
     #expect(
       error.cause?.hasPrefix(
@@ -247,12 +220,12 @@ import Testing
   /// Writes two puts, and leaves no room for another byte. As after etcd, the WAL lacks the commit of the second.
   private func fill(_ disk: SimulatedDisk, tearsWAL: Bool) async throws {
     let segmentSize = tearsWAL ? 16 << 10 : 1
-    let node = try Self.boot(on: disk, segmentSize: segmentSize, runtime: SteppedRuntime())
-    try await Self.put("a", "1", on: node)
+    let node = try FolderNode.boot(on: disk, segmentSize: segmentSize, runtime: SteppedRuntime())
+    try await FolderNode.put("a", "1", on: node)
     disk.killProcess()
     var entry = try LogCommand.put(PutRequest("b", "1")).entry(id: 1, by: .root, mayHaveEtcd34: false)
     (entry.index, entry.term) = (node.raftStatus.lastIndex + 1, node.raftStatus.term)
-    let storage = try FolderStorage.open(Self.folder, on: disk, identity: LogMetadata(), segmentSize: segmentSize)
+    let storage = try FolderStorage.open(FolderNode.folder, on: disk, identity: LogMetadata(), segmentSize: segmentSize)
       .storage
     try storage.append([entry], hardState: nil)
     disk.killProcess()
@@ -267,20 +240,20 @@ import Testing
   func startOnFullDisk(tearsWAL: Bool) async throws {
     let disk = SimulatedDisk()
     try await fill(disk, tearsWAL: tearsWAL)
-    var node = try Self.boot(on: disk, segmentSize: 1)
+    var node = try FolderNode.boot(on: disk, segmentSize: 1)
     try await awaitCallback { done in node.whenOpenToClients { done(()) } }
-    #expect(try await Self.all(on: node) == ["a": "1", "b": "1"])
+    #expect(try await FolderNode.all(on: node) == ["a": "1", "b": "1"])
     #expect(try await node.snapshot(SnapshotRequest(), at: EtcdNode.endpoint).next()?.blob.isEmpty == false)
-    let refusal = await #expect(throws: EtcdError.self) { try await Self.put("c", "1", on: node) }
+    let refusal = await #expect(throws: EtcdError.self) { try await FolderNode.put("c", "1", on: node) }
     #expect(refusal?.remedy?.contains("`etch --from-snapshot DATA-DIR`") == true)
     if tearsWAL { #expect(refusal?.cause?.hasPrefix("the disk with the WAL is full") == true) }
     #expect(node.storageFailure()?.needsRestart == true)
     await node.close()
 
     disk.capacity = .max
-    node = try Self.boot(on: disk)
-    try await Self.put("c", "1", on: node)
-    #expect(try await Self.all(on: node) == ["a": "1", "b": "1", "c": "1"])
+    node = try FolderNode.boot(on: disk)
+    try await FolderNode.put("c", "1", on: node)
+    #expect(try await FolderNode.all(on: node) == ["a": "1", "b": "1", "c": "1"])
     #expect(disk.paths.contains { $0.hasSuffix(".broken") } == tearsWAL)
     for path in disk.paths where path.hasSuffix(".broken") {
       let copy = try disk.read(path)
@@ -293,7 +266,7 @@ import Testing
   @Test("A member of a larger cluster doesn't start on a full disk, because its last entries may be replaced")
   func fullDiskWithOthers() async throws {
     let disk = SimulatedDisk()
-    var configuration = NodeConfiguration(.folder(Self.folder))
+    var configuration = NodeConfiguration(.folder(FolderNode.folder))
     configuration.bootstrap = .together([
       InitialMember(name: configuration.name, peerURLs: configuration.peerURLs),
       InitialMember(name: "other", peerURLs: ["http://other:2380"]),
@@ -310,7 +283,7 @@ import Testing
   @Test("A server on a full disk accepts logins, and ends once there is space")
   func spaceIsFreed() async throws {
     let disk = SimulatedDisk()
-    let first = try Self.boot(on: disk, runtime: SteppedRuntime())
+    let first = try FolderNode.boot(on: disk, runtime: SteppedRuntime())
     _ = try await first.userAdd(.with { ($0.name, $0.password) = ("root", "secret") })
     _ = try await first.userGrantRole(.with { ($0.user, $0.role) = ("root", "root") })
     _ = try await first.authEnable(AuthEnableRequest())
@@ -322,7 +295,7 @@ import Testing
     let endings = Mutex<[String]>([])
     var environment = NodeEnvironment(runtime: runtime, disk: disk) { _, _ in RecordingLinks() }
     environment.ended = { error in endings.withLock { $0.append(error.message) } }
-    let node = try EtcdNode.boot(NodeConfiguration(.folder(Self.folder)), in: environment)
+    let node = try EtcdNode.boot(NodeConfiguration(.folder(FolderNode.folder)), in: environment)
     #expect(node.storageFailure()?.isSinceStart == true)
     let token = try await node.call(RPCs.authenticate, .with { ($0.name, $0.password) = ("root", "secret") }, at: nil)
       .token
@@ -341,15 +314,15 @@ import Testing
   func leasesOnFullDisk(restarts: Bool) async throws {
     let disk = SimulatedDisk()
     let runtime = SteppedRuntime()
-    var node = try Self.boot(on: disk, segmentSize: 1, runtime: runtime)
+    var node = try FolderNode.boot(on: disk, segmentSize: 1, runtime: runtime)
     _ = try await node.leaseGrant(.with { ($0.id, $0.ttl) = (7, 60) })
     _ = try await node.put(PutRequest("a", "1", lease: 7))
     disk.capacity = disk.used
     if restarts {
       disk.killProcess()
-      node = try Self.boot(on: disk, segmentSize: 1, runtime: runtime)
+      node = try FolderNode.boot(on: disk, segmentSize: 1, runtime: runtime)
     }
-    await #expect(throws: EtcdError.self) { try await Self.put("b", "1", on: node) }
+    await #expect(throws: EtcdError.self) { try await FolderNode.put("b", "1", on: node) }
     runtime.pass(.seconds(100))
     runtime.fireTimers()
     let lease = try await node.leaseTimeToLive(.with { ($0.id, $0.keys) = (7, true) })

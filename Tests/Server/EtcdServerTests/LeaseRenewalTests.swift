@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdServer
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct LeaseRenewalTests {
   private let runtime = SteppedRuntime()

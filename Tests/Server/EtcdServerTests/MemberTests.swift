@@ -5,16 +5,9 @@ import TestSupport
 import Testing
 
 @testable import EtcdServer
+@testable import ServerTestSupport
 
 @Suite("The members in a data folder", .timeLimit(.minutes(3))) struct MemberTests {
-  func members(of node: EtcdNode) async throws -> [Member] {
-    try await node.memberList(MemberListRequest()).members
-  }
-
-  func keys(of node: EtcdNode) async throws -> [String] {
-    try await node.range(RangeRequest("\0", "\0")).kvs.map { String(decoding: $0.key, as: UTF8.self) }
-  }
-
   @Test("A follower that is forced to be alone after a crash keeps the last write before a pause")
   func forcedAfterCrash() async throws {
     let disk = SimulatedDisk()
@@ -40,7 +33,7 @@ import Testing
     disk.killProcess()
     configuration.forcesNewCluster = true
     let forced = try EtcdNode.boot(configuration, in: NodeEnvironment(runtime: SteppedRuntime(), disk: disk))
-    #expect(try await keys(of: forced) == ["last"])
+    #expect(try await forced.allKeys() == ["last"])
   }
 
   @Test("A new name and new client URLs replace the stored ones only if the node publishes them")
@@ -51,12 +44,12 @@ import Testing
     configuration.name = "other"
     configuration.clientURLs = ["http://10.0.0.1:1"]
     var node = try EtcdNode.boot(configuration)
-    #expect(try await members(of: node).map(\.name) == ["default"])
+    #expect(try await node.listedMembers().map(\.name) == ["default"])
     await node.close()
     configuration.publishesAttributes = true
     for _ in 0..<2 {
       node = try EtcdNode.boot(configuration)
-      let member = try #require(try await members(of: node).first)
+      let member = try #require(try await node.listedMembers().first)
       #expect(member.name == "other")
       #expect(member.clientUrls == ["http://10.0.0.1:1"])
       await node.close()

@@ -1,16 +1,16 @@
-import DiskIO
 import EtcdAPI
 import TestSupport
 import Testing
 
 @testable import EtcdServer
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct TimedCheckpointTests {
   private let disk = SimulatedDisk()
   private let runtime = SteppedRuntime()
 
   private func boot() throws -> EtcdNode {
-    try FolderStorageTests.boot(on: disk, checkpointLogSize: .max, runtime: runtime)
+    try FolderNode.boot(on: disk, checkpointLogSize: .max, runtime: runtime)
   }
 
   private func pass(seconds: Int) {

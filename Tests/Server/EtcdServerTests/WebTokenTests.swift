@@ -1,4 +1,3 @@
-import Crypto
 import CryptoExtras
 import EtcdAPI
 import Foundation
@@ -6,22 +5,10 @@ import TestSupport
 import Testing
 
 @testable import EtcdServer
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct WebTokenTests {
-  static let keys: [(method: String, privateKey: String, publicKey: String)] = {
-    let rsa = try! _RSA.Signing.PrivateKey(keySize: .bits2048)
-    let rsaPair = (rsa.pemRepresentation, rsa.publicKey.pemRepresentation)
-    let p256 = P256.Signing.PrivateKey()
-    let p384 = P384.Signing.PrivateKey()
-    let p521 = P521.Signing.PrivateKey()
-    return ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"].map { ($0, rsaPair.0, rsaPair.1) } + [
-      ("ES256", p256.pemRepresentation, p256.publicKey.pemRepresentation),
-      ("ES384", p384.pemRepresentation, p384.publicKey.pemRepresentation),
-      ("ES512", p521.pemRepresentation, p521.publicKey.pemRepresentation),
-    ]
-  }()
-
-  let folder = TemporaryFolder()
+  private let folder = TemporaryFolder()
 
   private func tokens(_ method: String, privateKey: String?, publicKey: String? = nil, ttl: String = "10m") throws
     -> WebTokens
@@ -38,7 +25,9 @@ import Testing
 
   @Test("Tokens of every signing method can be verified with the public key until they expire")
   func methods() throws {
-    for (method, privateKey, publicKey) in Self.keys + [("HS256", "s", ""), ("HS384", "s", ""), ("HS512", "s", "")] {
+    for (method, privateKey, publicKey) in SigningKeys.all + [
+      ("HS256", "s", ""), ("HS384", "s", ""), ("HS512", "s", ""),
+    ] {
       let ours = try tokens(method, privateKey: privateKey)
       let token = try ours.issue(to: "alice", revision: 7, now: 1000)
       let verifier = publicKey.isEmpty ? ours : try tokens(method, privateKey: nil, publicKey: publicKey)
@@ -98,7 +87,7 @@ import Testing
 
   @Test("Invalid keys and keys that don't match are refused")
   func badKeys() throws {
-    let (_, _, publicKey) = Self.keys[0]
+    let (_, _, publicKey) = SigningKeys.all[0]
     let stranger = try _RSA.Signing.PrivateKey(keySize: .bits2048)
     let mismatch = try #require(throws: EtcdError.self) {
       try tokens("RS256", privateKey: stranger.pemRepresentation, publicKey: publicKey)

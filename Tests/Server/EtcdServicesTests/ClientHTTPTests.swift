@@ -5,6 +5,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite("The client port answers HTTP", .timeLimit(.minutes(5)))
 struct ClientHTTPTests {
   private func serving(

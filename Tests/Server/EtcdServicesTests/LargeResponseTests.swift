@@ -4,6 +4,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 /// These responses are built on other threads. Tests/Benchmarks/long_operations.py checks that probes are answered meanwhile.
 @Suite(.timeLimit(.minutes(2))) struct LargeResponseTests {
   private static let large = String(repeating: "x", count: 100_000)

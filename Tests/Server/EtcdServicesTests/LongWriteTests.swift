@@ -9,6 +9,8 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite(.timeLimit(.minutes(2))) struct LongWriteTests {
   enum Write: CaseIterable { case delete, txn, revoke }
 

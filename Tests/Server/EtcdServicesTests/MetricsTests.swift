@@ -6,6 +6,8 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite("The server's metrics", .timeLimit(.minutes(5)))
 struct MetricsTests {
   @Test("A stream that ends because of an invalid request leaves no watches behind", .timeLimit(.minutes(1)))

@@ -1,67 +1,12 @@
 import EtcdAPI
-import EtcdClient
-import Foundation
-import GRPCWire
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite(.timeLimit(.minutes(2))) struct RangeStreamTests {
-  /// Every target and order, with and without a limit, a filter, and values.
-  private static let requests = RangeRequest.SortTarget.allCases.flatMap { target in
-    RangeRequest.SortOrder.allCases.flatMap { order in
-      let variants: [(inout RangeRequest) -> Void] = [
-        { _ in }, { $0.limit = 3 }, { $0.limit = 25 }, { $0.keysOnly = true }, { $0.countOnly = true },
-        { $0.revision = 20 }, { $0.minModRevision = 5 }, { $0.maxModRevision = 5 }, { $0.minCreateRevision = 5 },
-        { $0.maxCreateRevision = 5 },
-      ]
-      return variants.map { vary in
-        var request = RangeRequest("k", "l")
-        (request.sortTarget, request.sortOrder) = (target, order)
-        vary(&request)
-        return request
-      }
-    }
-  }
-
-  private func stream(_ request: RangeRequest, from peer: RawPeer) async throws -> [RangeResponse] {
-    let stream = try await RawStream.open(RPCs.rangeStream, on: peer)
-    try await stream.send(request)
-    stream.stream.finish()
-    var parts: [RangeResponse] = []
-    while let part = try await stream.next() { parts.append(part.rangeResponse) }
-    return parts
-  }
-
   @Test("A stream has the response of Range, unless it has an order or a filter")
-  func combinations() async throws { try await checkCombinations(on: .etch) }
-
-  func checkCombinations(on release: RealEtcd.Release) async throws {
-    let server = try await RealEtcd.start(release, .init(arguments: ["--unsafe-no-fsync"]))
-    let etcd = try RemoteEtcd(.init(endpoints: [server.clientURL]))
-    let peer = try await RawPeer.connect(server.clientAddress)
-    for number in (11...40).reversed() { _ = try await etcd.put(PutRequest("k\(number)", "\(number * 7 % 31)")) }
-    for request in Self.requests {
-      let isOrdered = request.sortOrder == .descend || request.sortOrder == .ascend && request.sortTarget != .key
-      let bounds = [
-        request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision,
-      ]
-      if isOrdered || bounds.contains(5) {
-        let refusal = await #expect(throws: GRPCStatus.self) { try await stream(request, from: peer) }
-        let expected: EtcdError = isOrdered ? .streamWithOrder : .streamWithFilter
-        #expect(refusal?.code == .unimplemented && refusal?.message == expected.message, "\(request)")
-        continue
-      }
-      let whole = try await etcd.range(request)
-      #expect(try await etcd.rangeInParts(request) == whole, "\(request)")
-      let parts = try await stream(request, from: peer)
-      var joined = try #require(parts.last)
-      joined.kvs = parts.flatMap(\.kvs)
-      // etcd 3.7.1 sorts each part by itself, and then repeats some keys and skips others.
-      if release == .v37, request.sortTarget != .key { continue }
-      #expect(joined == whole, "\(request)")
-    }
-    await etcd.close()
-  }
+  func combinations() async throws { try await RangeStreamCheck.checkCombinations(on: .etch) }
 
   @Test("A large range that is sorted by age comes in parts that any gRPC client takes")
   func sortedParts() async throws {
@@ -70,7 +15,7 @@ import Testing
     for key in ["e", "d", "c", "b", "a"] { _ = try await served.node.put(PutRequest(key, value)) }
     var request = RangeRequest("a", "z")
     request.sortTarget = .create
-    let parts = try await stream(request, from: RawPeer.connect(served.address))
+    let parts = try await RangeStreamCheck.stream(request, from: RawPeer.connect(served.address))
     #expect(parts.map { $0.kvs.map(\.key) } == [["e", "d"], ["c", "b"], ["a"]].map { $0.map(\.data) })
     #expect(parts.map(\.count) == [0, 0, 5] && parts.map(\.hasHeader) == [false, false, true])
     try await served.stop()

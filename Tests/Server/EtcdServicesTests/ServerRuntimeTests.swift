@@ -7,6 +7,8 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite(.timeLimit(.minutes(5))) struct ServerRuntimeTests {
   @Test("The event loop of a single connection commits by itself")
   func singleConnection() async throws {

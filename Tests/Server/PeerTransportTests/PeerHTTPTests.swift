@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import PeerTransport
+@testable import ServerTestSupport
 
 @Suite("HTTP requests to peer ports", .timeLimit(.minutes(1)))
 struct PeerHTTPTests {

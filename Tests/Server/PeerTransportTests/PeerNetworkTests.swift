@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import PeerTransport
+@testable import ServerTestSupport
 
 @Suite("Messages between members", .timeLimit(.minutes(2)))
 struct PeerNetworkTests {

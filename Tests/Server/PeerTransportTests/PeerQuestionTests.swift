@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import PeerTransport
+@testable import ServerTestSupport
 
 @Suite("Questions between members", .timeLimit(.minutes(1)))
 struct PeerQuestionTests {

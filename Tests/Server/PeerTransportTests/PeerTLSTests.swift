@@ -1,4 +1,5 @@
 import EtcdAPI
+import EtcdServer
 import Foundation
 import NIOCore
 import NIOPosix
@@ -8,6 +9,7 @@ import Testing
 import TransportSecurity
 
 @testable import PeerTransport
+@testable import ServerTestSupport
 
 @Suite("TLS between members", .timeLimit(.minutes(2)))
 struct PeerTLSTests {
@@ -29,7 +31,7 @@ struct PeerTLSTests {
     let stations = try await Station.cluster(1, 2, tls: settings { $0.allowedCommonNames = ["other", "server"] })
     stations[0].send(.numbered(1, from: 1, to: 2))
     #expect(try await stations[1].node.nextMessage().index == 1)
-    stations[0].links.send(SnapshotTransferTests.snapshot(to: 2, keys: 100, valueSize: 10_000))
+    stations[0].links.send(SnapshotMessage.sample(to: 2, keys: 100, valueSize: 10_000))
     let index = try await stations[1].node.next {
       if case .snapshot(let snapshot) = $0 { snapshot.checkpoint.position.index } else { nil }
     }

@@ -1,37 +1,14 @@
-import DiskIO
 import EtcdAPI
 import EtcdServer
-import EtcdState
-import Foundation
 import NIOCore
 import TestSupport
 import Testing
 
 @testable import PeerTransport
+@testable import ServerTestSupport
 
 @Suite("Snapshots between members", .timeLimit(.minutes(2)))
 struct SnapshotTransferTests {
-  /// A snapshot at index 70 with some keys, all with the same value.
-  static func snapshot(to member: UInt64, keys: Int, valueSize: Int = 100) -> SnapshotMessage {
-    var state = ClusterState()
-    for id in [1, 2] as [UInt64] {
-      let member = Station.member(id, ["http://127.0.0.1:\(id)"])
-      _ = state.apply(.membership(RaftConfChange(adding: member)), by: .root)
-    }
-    for index in 0..<keys {
-      let put = PutRequest("key-\(index)", String(repeating: "v", count: valueSize))
-      _ = state.apply(.put(put), by: .root)
-    }
-    let message = RaftMessage.with { message in
-      (message.type, message.from, message.to, message.term) = (.msgSnap, 1, member, 4)
-      message.snapshot.metadata.index = 70
-      message.snapshot.metadata.term = 3
-      message.snapshot.metadata.confState = state.membership.confState
-    }
-    return SnapshotMessage(
-      message: message, checkpoint: Checkpoint(state: state, position: LogPosition(index: 70, term: 3)))
-  }
-
   private func bytes(_ snapshot: SnapshotMessage) -> [UInt8] {
     StreamedCheckpoint(snapshot.checkpoint).read(.max) { Array($0) }
   }
@@ -39,7 +16,7 @@ struct SnapshotTransferTests {
   @Test("A snapshot arrives unchanged, and its delivery is reported", arguments: [(0, 0), (3, 10), (300, 100_000)])
   func arrives(keys: Int, valueSize: Int) async throws {
     let stations = try await Station.cluster(1, 2)
-    let sent = Self.snapshot(to: 2, keys: keys, valueSize: valueSize)
+    let sent = SnapshotMessage.sample(to: 2, keys: keys, valueSize: valueSize)
     stations[0].links.send(sent)
     let received = try await stations[1].node.next { if case .snapshot(let snapshot) = $0 { snapshot } else { nil } }
     #expect(received.message == sent.message)
@@ -61,15 +38,15 @@ struct SnapshotTransferTests {
     func report() async throws -> Bool {
       try await stations[0].node.next { if case .sentSnapshot(_, let isDelivered) = $0 { isDelivered } else { nil } }
     }
-    stations[0].links.send(Self.snapshot(to: 9, keys: 0))
+    stations[0].links.send(SnapshotMessage.sample(to: 9, keys: 0))
     #expect(try await report() == false)
     await stations[1].stop()
-    stations[0].links.send(Self.snapshot(to: 2, keys: 0))
+    stations[0].links.send(SnapshotMessage.sample(to: 2, keys: 0))
     #expect(try await report() == false)
 
     let full = try await Station.start(2, port: stations[1].port) { $0.snapshotDirectory = "/none" }
     full.links.setMembers(stations.map(\.member))
-    stations[0].links.send(Self.snapshot(to: 2, keys: 1000))
+    stations[0].links.send(SnapshotMessage.sample(to: 2, keys: 1000))
     #expect(try await report() == false)
     try await stations[0].log.wait(for: "failed to send database snapshot", "No such file or directory")
     #expect(full.node.notes.isEmpty)
@@ -89,7 +66,7 @@ struct SnapshotTransferTests {
     buffer.writeFramed(RaftMessage.numbered(1, from: 2, to: 1))
     #expect(try await post(buffer).body == "wrong raft message type\n")
     buffer.clear()
-    buffer.writeFramed(Self.snapshot(to: 1, keys: 0).head)
+    buffer.writeFramed(SnapshotMessage.sample(to: 1, keys: 0).head)
     buffer.writeRepeatingByte(1, count: 100_000)
     let answer = try await post(buffer)
     #expect(answer.status == 500)

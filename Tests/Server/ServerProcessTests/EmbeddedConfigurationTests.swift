@@ -3,16 +3,11 @@ import TestSupport
 import Testing
 
 @Suite("Configuring embedded nodes", .timeLimit(.minutes(5))) struct EmbeddedConfigurationTests {
-  let folder = TemporaryFolder()
-
-  func run(_ script: String, with configuration: String = "") async throws -> Program.Output {
-    try folder.write(configuration, to: "etcd.yml")
-    return try await folder.bash("export TMPDIR=$PWD/tmp; mkdir tmp\n" + script)
-  }
+  private let folder = TemporaryFolder()
 
   @Test("Limits apply to every kind of node", arguments: ["", "--nodes 3", "--data-dir d"])
   func limits(flags: String) async throws {
-    let output = try await run(
+    let output = try await folder.runConfigured(
       #""$ETCH" \#(flags) --config-file etcd.yml -- "$ETCH" txn put a 1 \; put b 2 \; put c 3"#,
       with: "\u{FEFF}# limits\r\nname: default\r\ndata-dir:\r\nmax-txn-ops: 2\r\n")
     #expect(output.status != 0 && output.errorText.contains("too many operations"), "\(output)")
@@ -20,32 +15,19 @@ import Testing
 
   @Test("With auto-tls, the program trusts the certificate, which is removed afterwards", arguments: ["", "--nodes 3"])
   func generated(flags: String) async throws {
-    let output = try await run(
+    let output = try await folder.runConfigured(
       #""$ETCH" \#(flags) --config-file etcd.yml -- sh -c 'echo $ETCH_ENDPOINTS; "$ETCH" put a 1'; ls tmp"#,
       with: "client-transport-security:\n  auto-tls: true\n")
     #expect(output.text.hasPrefix("https://127.0.0.1:") && output.text.hasSuffix("\nOK\n"), "\(output)")
   }
 
-  var mutualTLS: String {
-    let certificates = TestCertificates.shared
-    return """
-      client-transport-security:
-        cert-file: \(certificates.server.certificate)
-        key-file: \(certificates.server.key)
-        trusted-ca-file: \(certificates.authority.certificate)
-        client-cert-auth: true
-        client-cert-file: \(certificates.client.certificate)
-        client-key-file: \(certificates.client.key)
-      """
-  }
-
   @Test("A client needs the certificate that the program gets")
   func clientCertificate() async throws {
-    let output = try await run(
+    let output = try await folder.runConfigured(
       #"""
       "$ETCH" --config-file etcd.yml -- sh -c \
         '"$ETCH" put a 1; env -u ETCDCTL_CERT -u ETCDCTL_KEY "$ETCH" get a || echo refused'
-      """#, with: mutualTLS)
+      """#, with: TestCertificates.mutualTLSConfiguration)
     #expect(output.text == "OK\nrefused\n", "\(output)")
   }
 
@@ -57,7 +39,7 @@ import Testing
       ("", "--max-txn-ops 5", "set `max-txn-ops:` in a YAML file"),
     ])
   func refused(configuration: String, flags: String, explanation: String) async throws {
-    let output = try await run(
+    let output = try await folder.runConfigured(
       #""$ETCH" --config-file etcd.yml \#(flags) -- echo ran || ls . tmp"#, with: configuration)
     #expect(output.text == ".:\netcd.yml\ntmp\n\ntmp:\n", "\(output)")
     #expect(output.errorText.contains(explanation), "\(output)")
@@ -65,7 +47,7 @@ import Testing
 
   @Test("An explicit dial timeout waits for a server that starts later")
   func dialTimeout() async throws {
-    let output = try await run(
+    let output = try await folder.runConfigured(
       #"""
       mkfifo errors
       "$ETCH" --endpoints unix://etcd:1 --dial-timeout 60s put a 1 2> errors &
@@ -78,7 +60,7 @@ import Testing
 
   @Test("A strict seed and its watch do not fail a passing program")
   func passingProgram() async throws {
-    let output = try await run(
+    let output = try await folder.runConfigured(
       #"""
       "$ETCH" -c ':set strict on' -- true; echo $?
       "$ETCH" --nodes 1 --command-timeout 1s -c 'watch a &' -- "$ETCH" lab kill node-1 >&2; echo $?
@@ -99,7 +81,7 @@ import Testing
       lab heal all
       !"$ETCH" --endpoints "$(cut -d, -f1 before)" get a
       """, to: "faults.etch")
-    let output = try await run(
+    let output = try await folder.runConfigured(
       #"""
       "$ETCH" --nodes 1 -c 'put a 1' -c 'snapshot save s.db' >&2
       "$ETCH" --nodes 3 --from-snapshot s.db --listen 0 -c '!printenv ETCH_ENDPOINTS > before' -f faults.etch
@@ -140,13 +122,13 @@ import Testing
       (#"echo 'a: 1' > c.yaml; "$ETCH" --nodes 1 import c.yaml /cfg/"#, "use --into"),
     ])
   func explained(script: String, explanation: String) async throws {
-    let output = try await run(script)
+    let output = try await folder.runConfigured(script)
     #expect(output.errorText.contains(explanation), "\(output)")
   }
 
   @Test("A real server's file gives its limits, but not its directory, ports or log", arguments: ["", "--nodes 3"])
   func serverFile(flags: String) async throws {
-    let output = try await run(
+    let output = try await folder.runConfigured(
       #""$ETCH" \#(flags) --warnings-as-errors --config-file etcd.yml -- "$ETCH" txn put a 1 \; put b 2; ls"#,
       with: """
         name: infra1

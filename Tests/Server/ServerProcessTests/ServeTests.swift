@@ -3,17 +3,10 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite("etch serve", .timeLimit(.minutes(3)))
 struct ServeTests {
-  /// Parses the lines of a log.
-  func lines(_ log: String) throws -> [[String: Any]] {
-    try log.split(separator: "\n").map { line in
-      try #require(try JSONSerialization.jsonObject(with: Data(line.utf8)) as? [String: Any], "\(line)")
-    }
-  }
-
-  func messages(_ log: String) throws -> [String] { try lines(log).compactMap { $0["msg"] as? String } }
-
   private func serve(_ arguments: String..., environment: [String: String] = [:]) async throws -> Program.Output {
     try await Program.run(
       Program.etch, ["serve"] + arguments, environment: environment)
@@ -28,7 +21,7 @@ struct ServeTests {
     #expect(put.text == "OK\n", "\(put)")
     #expect(try await etch.etcdctl("get", "a").text == "a\n1\n")
     etch.stop()
-    let lines = try lines(etch.log)
+    let lines = try JSONLog.lines(etch.log)
     for line in lines {
       for key in ["level", "ts", "caller", "msg"] { #expect(line[key] is String, "\(key) of \(line)") }
     }
@@ -37,7 +30,7 @@ struct ServeTests {
     #expect(start["name"] as? String == "node-a")
     #expect(start["advertise-client-urls"] as? [String] == [etch.clientURL])
     #expect(start["quota-size-bytes"] as? Int == 2_147_483_648)
-    let messages = try messages(etch.log)
+    let messages = try JSONLog.messages(etch.log)
     let expected = [
       "Running: ", "starting an etcd server", "ready to serve client requests",
       "serving client traffic insecurely; this is strongly discouraged!", "received signal; shutting down",
@@ -54,7 +47,7 @@ struct ServeTests {
     try await etch.restart()
     let got = try await etch.etcdctl("get", "--prefix", "k", "--count-only", "--write-out", "fields")
     #expect(got.text.contains("\"Count\" : 20"), "\(got)")
-    #expect(try messages(etch.log).contains("server has been already initialized"))
+    #expect(try JSONLog.messages(etch.log).contains("server has been already initialized"))
   }
 
   @Test("The member has the same ID as in etcd, and publishes a new name and new client URLs")
@@ -115,7 +108,7 @@ struct ServeTests {
     #expect(members.text.contains(", from-file, "), "\(members)")
     #expect(await server.end(by: SIGTERM) == 0)
     #expect(
-      try messages(server.log).contains(
+      try JSONLog.messages(server.log).contains(
         "loaded server configuration, other configuration command line flags and environment variables will be ignored "
           + "if provided"))
   }
@@ -172,7 +165,7 @@ struct ServeTests {
       "--data-dir", etch.dataDirectory, "--listen-peer-urls", "http://127.0.0.1:0", "--listen-client-urls",
       "http://127.0.0.1:0", "--advertise-client-urls", "http://127.0.0.1:0")
     #expect(output.status == 1)
-    let last = try #require(try lines(output.errorText).last)
+    let last = try #require(try JSONLog.lines(output.errorText).last)
     #expect(last["level"] as? String == "fatal")
     #expect((last["cause"] as? String)?.contains("in use by process") == true, "\(output)")
   }
@@ -187,7 +180,7 @@ struct ServeTests {
       "--listen-peer-urls", "http://127.0.0.1:0")
     #expect(output.status == 1)
     #expect(
-      try lines(output.errorText).last?["error"] as? String
+      try JSONLog.lines(output.errorText).last?["error"] as? String
         == "listen tcp 127.0.0.1:\(listener.port): bind: address already in use")
   }
 
@@ -211,7 +204,7 @@ struct ServeTests {
       "--initial-cluster",
       "nobody=http://localhost:2380", "--data-dir", "/nowhere", "--listen-peer-urls", "http://127.0.0.1:0",
       "--listen-client-urls", "http://127.0.0.1:0", "--advertise-client-urls", "http://127.0.0.1:0")
-    let warnings = try lines(output.errorText).filter { $0["msg"] as? String == "flag has no effect here" }
+    let warnings = try JSONLog.lines(output.errorText).filter { $0["msg"] as? String == "flag has no effect here" }
     #expect(warnings.map { $0["flag"] as? String } == ["--backend-batch-limit"])
     #expect(warnings.map { $0["level"] as? String } == ["warn"])
   }

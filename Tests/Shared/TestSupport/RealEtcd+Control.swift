@@ -1,3 +1,5 @@
+import Foundation
+
 extension RealEtcd {
   /// Runs this release's etcdctl against this server, with the necessary TLS options.
   ///
@@ -48,5 +50,12 @@ extension RealEtcd {
         throw Program.Failure("etcdctl \(arguments.joined(separator: " ")): \(output)")
       }
     }
+  }
+
+  /// Restarts the server without its data.
+  public func wipe() async throws {
+    kill()
+    try FileManager.default.removeItem(atPath: dataDirectory)
+    try await restart()
   }
 }

@@ -6,6 +6,7 @@ import Testing
 
 @testable import EtcdShell
 @testable import ShellLanguage
+@testable import ShellTestSupport
 
 @Suite(.timeLimit(.minutes(10))) struct StoryTests {
   @Test("Each story of Stories.txt gives its exact output", arguments: Story.all(in: "Stories.txt"))
@@ -25,7 +26,7 @@ import Testing
   @Test("Each line of BadInput.txt gives its exact message and exit status", arguments: Story.all(in: "BadInput.txt"))
   func refuse(story: Story) async throws {
     try await story.tell { line in
-      let (status, errors) = try await BadInputTests.run(Array(line.utf8))
+      let (status, _, errors) = try await runScript(Array(line.utf8), named: "line")
       return ["\(status) \(errors.lines().first ?? "")"] + errors.lines(after: "    ").dropFirst()
     }
   }
@@ -55,9 +56,7 @@ import Testing
     try await story.tell { line in
       let (output, errors) = (captured.sink.output, captured.sink.errors)
       do {
-        for statement in try Tokenizer.statements(in: line, rule: captured.session.systemLineRule) {
-          try await captured.session.run(statement)
-        }
+        try await captured.session.run(lines: line, rule: captured.session.systemLineRule)
       } catch {
         let error = ShellError(any: error)
         captured.session.console.writeErrorLine("[\(error.status)] Error: \(error.text(forPerson: false))")

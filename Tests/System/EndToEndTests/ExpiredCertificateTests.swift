@@ -2,6 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite(.timeLimit(.minutes(3))) struct ExpiredCertificateTests {
   private let folder = TemporaryFolder()
   private let certificates = TestCertificates.shared

@@ -2,6 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+@testable import ShellTestSupport
+
 /// Ways in which the shell could damage keys or the machine. `Guides/hazards` has those that need servers.
 @Suite(.timeLimit(.minutes(3))) struct HarmTests {
   @Test(
@@ -60,19 +63,7 @@ import Testing
   }
 
   @Test("A history that is a pipe keeps its mode")
-  func pipeAsHistory() async throws { try await checkHistory(createdBy: "mkfifo -m 666 null") }
-
-  func checkHistory(createdBy command: String) async throws {
-    let home = TemporaryFolder()
-    let node = home.file("null")
-    try Peers.need(await home.bash(command).status == 0, orElse: "this system doesn't allow `\(command)`")
-    try FileManager.default.createSymbolicLink(atPath: home.file(".etch_history"), withDestinationPath: node)
-    let terminal = try PseudoTerminal.run(Program.etch, arguments: [], environment: ["HOME": home.path])
-    try terminal.wait(for: "etch:memory")
-    terminal.type("put a 1\r")
-    try terminal.wait(for: "OK")
-    #expect(try FileManager.default.attributesOfItem(atPath: node)[.posixPermissions] as? Int == 0o666)
-  }
+  func pipeAsHistory() async throws { try await HistoryFileCheck.run(onFileCreatedBy: "mkfifo -m 666 null") }
 
   @Test("A restore leaves room for later revisions")
   func revisionBump() async throws {

@@ -4,6 +4,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ShellTestSupport
+
 @Suite(.timeLimit(.minutes(5))) struct KillTests {
   @Test("Acknowledged writes survive repeated kill -9")
   func killing() async throws {

@@ -1,14 +1,11 @@
-import Foundation
 import TestSupport
 import Testing
 
 /// Runs a session with commands of etcdctl v2 on an embedded node and on etcd.
 @Suite(.timeLimit(.minutes(5))) struct V2SessionTests {
-  static let session = "set one uno\nget one\nget two\nset two dos\nget two\ncluster-health\n"
-
   @Test("set, get, a missing key and cluster-health work on the embedded node")
   func embedded() async throws {
-    let output = try await etch("--keep-going", input: Self.session)
+    let output = try await etch("--keep-going", input: V2Session.lines)
     #expect(
       output.text.contains(/^uno\none\nuno\ndos\ntwo\ndos\nmember [0-9a-f]+ is healthy: got healthy result from \S+\n/))
     #expect(output.text.hasSuffix("cluster is healthy\n"))

@@ -1,11 +1,10 @@
 import Foundation
 import TestSupport
 import Testing
-@testable import EndToEndTests
+
+@testable import ShellTestSupport
 
 @Suite(.timeLimit(.minutes(3))) struct HarmInteropTests {
-  private let helpers = HarmTests()
-
   @Test("A folder keeps its owner when root works in it", .needsRoot)
   func owner() async throws {
     let folder = TemporaryFolder()
@@ -36,5 +35,5 @@ import Testing
   }
 
   @Test("A history that is a device keeps its mode", .needsRoot)
-  func deviceAsHistory() async throws { try await helpers.checkHistory(createdBy: "mknod -m 666 null c 1 3") }
+  func deviceAsHistory() async throws { try await HistoryFileCheck.run(onFileCreatedBy: "mknod -m 666 null c 1 3") }
 }

@@ -2,7 +2,8 @@ import EtcdAPI
 import Foundation
 import TestSupport
 import Testing
-@testable import EndToEndTests
+
+@testable import ServerTestSupport
 
 /// Runs clusters with members of etch and etcd.
 @Suite(.needsEtcd35, .timeLimit(.minutes(5))) struct MixedClusterTests {

@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import EtcdShellTests
 @testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellTestSupport
 
 private let previous = ProcessInfo.processInfo.environment["ETCH_TEST_PREVIOUS"].map { URL(filePath: $0).path }
 

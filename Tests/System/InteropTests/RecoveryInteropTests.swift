@@ -1,11 +1,11 @@
+import EtcdAPI
 import Foundation
 import TestSupport
 import Testing
-@testable import EndToEndTests
 
 /// Gets keys out of the backups and data directories of real etcd.
 @Suite(.timeLimit(.minutes(5))) struct RecoveryInteropTests {
-  private let helpers = RecoveryTests()
+  private let folder = TemporaryFolder()
 
   @Test(
     "The folder of a killed member of three is read unchanged, and saved as a snapshot that etcd restores",
@@ -20,20 +20,20 @@ import Testing
     for member in cluster { member.kill() }
 
     let listing = #"find "$1" -printf '%p %s %T@ %C@\n'"#
-    let before = try await helpers.sh(listing, member.dataDirectory).text
+    let before = try await folder.sh(listing, member.dataDirectory).text
     let read = try await TestSupport.etch(
       "--from-snapshot", member.dataDirectory, "get", "--prefix", "/", "-w", "ndjson")
     #expect(read.text == keys && read.errorText.contains("from its WAL"), "\(read)")
-    let saved = try await helpers.sh(#""$0" --from-snapshot "$1/member/" snapshot save saved.db"#, member.dataDirectory)
+    let saved = try await folder.sh(#""$0" --from-snapshot "$1/member/" snapshot save saved.db"#, member.dataDirectory)
     try #require(saved.status == 0, "\(saved)")
-    #expect(try await helpers.sh(listing, member.dataDirectory).text == before)
+    #expect(try await folder.sh(listing, member.dataDirectory).text == before)
 
     let tool = try #require(RealEtcd.program(release == .v37 ? "etcdutl" : "etcdctl", release))
     let restored = try await RealEtcd.startCluster(of: 1, release) { new in
       let output = try await Program.run(
         tool,
         [
-          "snapshot", "restore", helpers.folder.file("saved.db"), "--data-dir", new.dataDirectory, "--name", new.name,
+          "snapshot", "restore", folder.file("saved.db"), "--data-dir", new.dataDirectory, "--name", new.name,
           "--initial-cluster", new.initialCluster, "--initial-advertise-peer-urls", new.peerURL,
         ])
       try #require(output.status == 0, "\(output)")
@@ -44,8 +44,8 @@ import Testing
     guard release != .v37 else { return }
     // etcd reserves space behind the pages of its database.
     let database = member.dataDirectory + "/member/snap/db"
-    let ours = try await helpers.sh(#"cp "$1" db && truncate -s +1M db && "$0" snapshot status db"#, database)
-    let theirs = try await helpers.sh(#""$1" snapshot status db"#, tool)
+    let ours = try await folder.sh(#"cp "$1" db && truncate -s +1M db && "$0" snapshot status db"#, database)
+    let theirs = try await folder.sh(#""$1" snapshot status db"#, tool)
     #expect(ours.text == theirs.text && ours.status == 0, "\(ours) \(theirs)")
   }
 
@@ -57,12 +57,12 @@ import Testing
     let puts =
       (shop + others).map { "put /registry/\($0) \($0)\n" }.joined() + "put /registry/events/shop/e 1 --ttl 600s\n"
     _ = try await etcd.etch(
-      input: puts + "snapshot save \(helpers.folder.file("b.db"))\nexport / \(helpers.folder.file("keys"))\n")
+      input: puts + "snapshot save \(folder.file("b.db"))\nexport / \(folder.file("keys"))\n")
     let expected = (shop + ["events/shop/e"]).sorted().map { "/registry/\($0)\n" }
     for source in ["b.db", "keys", "context:old", etcd.dataDirectory] {
       if source == etcd.dataDirectory { etcd.kill() }
       let line = "import \(source) /registry/namespaces/shop '/registry/*/shop/' '/registry/*/*/shop/'"
-      let output = try await helpers.etch(
+      let output = try await folder.etch(
         lines: "context old --endpoints \(etcd.clientURL)", "put /registry/pods/shop/web newer",
         "put /registry/pods/shop/more 1", "diff '/registry/*/shop/' --with \(source) --keys-only",
         "diff /registry/pods/shop/web --with \(source)", "del /registry/pods/shop/more", line + " --dry-run", line,

@@ -3,7 +3,8 @@ import EtcdClient
 import Synchronization
 import TestSupport
 import Testing
-@testable import EtcdClientTests
+
+@testable import ServerTestSupport
 
 @Suite("Behind nginx and HAProxy", .needsEtcd35, .timeLimit(.minutes(2)))
 struct ReverseProxyTests {

@@ -1,13 +1,11 @@
-import Foundation
 import TestSupport
 import Testing
-@testable import EndToEndTests
 
 @Suite(.timeLimit(.minutes(5))) struct V2SessionInteropTests {
   @Test("set, get, a missing key and cluster-health work on etcd", .needsEtcd35)
   func remote() async throws {
     let etcd = try await RealEtcd.start(.v35)
-    let output = try await etcd.etch("--keep-going", input: V2SessionTests.session)
+    let output = try await etcd.etch("--keep-going", input: V2Session.lines)
     #expect(
       output.text.contains(/^uno\none\nuno\ndos\ntwo\ndos\nmember [0-9a-f]+ is healthy: got healthy result from \S+\n/))
     #expect(output.text.hasSuffix("got healthy result from \(etcd.clientURL)\ncluster is healthy\n"))

@@ -4,6 +4,7 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 /// The client's behaviour, tested over a real socket.

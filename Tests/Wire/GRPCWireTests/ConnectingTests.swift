@@ -5,6 +5,7 @@ import Platform
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 /// Each cause of a failed connection has its own error.

@@ -3,6 +3,7 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 /// Invalid data. It must neither crash the codec nor make it keep more than its limits allow.

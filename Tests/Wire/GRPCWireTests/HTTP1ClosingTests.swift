@@ -2,6 +2,7 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 @Suite("The end of an HTTP/1 response", .timeLimit(.minutes(3))) struct HTTP1ClosingTests {
@@ -16,7 +17,7 @@ import Testing
   private func start(idleTimeout: Duration = .seconds(180), usesTLS: Bool = false) async throws -> ServerUnderTest {
     var limits = ServerLimits()
     limits.idleTimeout = idleTimeout
-    let tls = usesTLS ? ServerTLSTests().serving(try ServerTLSTests.serverContext()) : nil
+    let tls = usesTLS ? TestTLS.serving(try TestTLS.serverContext()) : nil
     return try await ServerUnderTest.start(tls: tls, limits: limits) { request, exchange in
       var large: ByteBuffer {
         var body = ByteBuffer(repeating: 0xff, count: Self.size)
@@ -45,7 +46,7 @@ import Testing
     of server: ServerUnderTest, sending request: [UInt8], usesTLS: Bool = false
   ) async throws -> RawClient {
     let count = requests.value
-    let tls = usesTLS ? try ServerTLSTests.clientContext(applicationProtocols: []) : nil
+    let tls = usesTLS ? try TestTLS.clientContext(applicationProtocols: []) : nil
     let client = try await RawClient.connect(to: server.port, reads: false, tls: tls)
     client.send(request)
     try await eventually(every: .milliseconds(20)) {

@@ -3,6 +3,7 @@ import NIOCore
 import NIOPosix
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 @Suite(.timeLimit(.minutes(3))) struct HostResolverTests {

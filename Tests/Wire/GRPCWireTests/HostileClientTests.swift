@@ -3,6 +3,7 @@ import NIOPosix
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 /// Malicious clients. Each is tolerated or disconnected, and others are still served.
@@ -10,7 +11,7 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct HostileClientTests {
   /// Serves a normal client before and after `attack`.
   private func underAttack(
-    limits: ServerLimits = ServerLimits(), calls: [String: Method] = [:],
+    limits: ServerLimits = ServerLimits(), calls: [String: TestMethod] = [:],
     _ attack: (ServerUnderTest) async throws -> Void
   ) async throws {
     // A busy machine can't flood faster than the usual rates, which `LimitsTests` checks with a simulated clock.
@@ -129,13 +130,13 @@ import Testing
   @Test("Limits apply to a client that sends many requests and never reads", .mergeTier)
   func neverReads() async throws {
     let answered = Counter()
-    let big = Method.unary { call, _ in
+    let big = TestMethod.unary { call, _ in
       answered.add(1)
       call.send(ByteBuffer(repeating: 1, count: 1 << 20))
       call.finish()
     }
     let marks = Mailbox<Bool>()
-    let mark = Method.stream { _, _ in marks.put(true) }
+    let mark = TestMethod.stream { _, _ in marks.put(true) }
     try await underAttack(calls: ["/test.Service/Big": big, "/test.Service/Mark": mark]) { server in
       // The responses wait for a window that is never widened, or for a socket that is never read.
       for window in [UInt32(0), UInt32(Int32.max)] {

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 /// Protocol violations and their consequences. Stream 1 is already open. Frames without content for it are written as a

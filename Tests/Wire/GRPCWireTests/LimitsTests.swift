@@ -2,6 +2,7 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 /// The limits of a connection, and its behaviour when a peer exceeds them.

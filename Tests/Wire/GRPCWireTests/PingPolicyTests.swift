@@ -1,5 +1,6 @@
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 /// Counts PINGs like Go's gRPC, with etcd's minimum interval of five seconds.

@@ -1,51 +1,24 @@
 import NIOCore
-import NIOPosix
 import NIOSSL
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 @Suite(.timeLimit(.minutes(3))) struct ServerTLSTests {
-  private static let calls: [String: Method] = [
+  private static let calls: [String: TestMethod] = [
     "/test.Service/WhoAmI": .unary { call, _ in
       call.send(ByteBuffer(string: call.peer.certificate?.commonName ?? "nobody"))
       call.finish()
     }
   ]
 
-  static func serverContext(
-    _ pair: TestCertificates.Pair = TestCertificates.shared.server, asking: CertificateVerification = .none
-  ) throws -> NIOSSLContext {
-    var configuration = TLSConfiguration.makeServerConfiguration(
-      certificateChain: try NIOSSLCertificate.fromPEMFile(pair.certificate).map { .certificate($0) },
-      privateKey: .privateKey(try NIOSSLPrivateKey(file: pair.key, format: .pem)))
-    configuration.applicationProtocols = ServerTLS.applicationProtocols
-    configuration.certificateVerification = asking
-    configuration.trustRoots = .file(TestCertificates.shared.authority.certificate)
-    return try NIOSSLContext(configuration: configuration)
-  }
-
-  func serving(_ context: NIOSSLContext) -> ServerTLS { ServerTLS(makeSide: { TLSSide(context) }) }
-
-  static func clientContext(
-    _ pair: TestCertificates.Pair? = nil, applicationProtocols: [String] = ["h2"]
-  ) throws -> NIOSSLContext {
-    var configuration = TLSConfiguration.makeClientConfiguration()
-    configuration.trustRoots = .file(TestCertificates.shared.authority.certificate)
-    configuration.applicationProtocols = applicationProtocols
-    if let pair {
-      configuration.certificateChain = try NIOSSLCertificate.fromPEMFile(pair.certificate).map { .certificate($0) }
-      configuration.privateKey = .privateKey(try NIOSSLPrivateKey(file: pair.key, format: .pem))
-    }
-    return try NIOSSLContext(configuration: configuration)
-  }
-
   @Test("gRPC works over TLS, with and without ALPN", arguments: [["h2"], []])
   func calls(applicationProtocols: [String]) async throws {
-    let server = try await ServerUnderTest.start(tls: serving(try Self.serverContext()))
+    let server = try await ServerUnderTest.start(tls: TestTLS.serving(try TestTLS.serverContext()))
     let connection = try await connect(
-      to: server.port, tls: Self.clientContext(applicationProtocols: applicationProtocols))
+      to: server.port, tls: TestTLS.clientContext(applicationProtocols: applicationProtocols))
     let message = ByteBuffer(repeating: 3, count: 200_000)
     #expect(try await connection.unary(path: "/test.Service/Echo", message: message) == message)
   }
@@ -54,7 +27,7 @@ import Testing
   func unfinishedHandshake() async throws {
     var limits = ServerLimits()
     limits.handshakeTimeout = .milliseconds(300)
-    let server = try await ServerUnderTest.start(tls: serving(try Self.serverContext()), limits: limits)
+    let server = try await ServerUnderTest.start(tls: TestTLS.serving(try TestTLS.serverContext()), limits: limits)
     // Nothing, and the beginning of a ClientHello.
     for beginning in [[], [0x16, 0x03, 0x01, 0x02]] as [[UInt8]] {
       let raw = try await RawClient.connect(to: server.port)
@@ -70,11 +43,11 @@ import Testing
 
   @Test("A call has the name that was found in its client's certificate")
   func clientCertificate() async throws {
-    var tls = serving(try Self.serverContext(asking: .noHostnameVerification))
+    var tls = TestTLS.serving(try TestTLS.serverContext(asking: .noHostnameVerification))
     let own = try NIOSSLCertificate.fromPEMFile(TestCertificates.shared.client.certificate)[0]
     tls.identify = { shown, _, loop in loop.makeSucceededFuture(.init(commonName: shown == own ? "client" : "other")) }
     let server = try await ServerUnderTest.start(tls: tls, calls: Self.calls)
-    let connection = try await connect(to: server.port, tls: Self.clientContext(TestCertificates.shared.client))
+    let connection = try await connect(to: server.port, tls: TestTLS.clientContext(TestCertificates.shared.client))
     let answer = try await connection.unary(path: "/test.Service/WhoAmI", message: ByteBuffer())
     #expect(String(buffer: answer) == "client")
   }
@@ -82,7 +55,7 @@ import Testing
   @Test("Plain text to a TLS port, and a missing client certificate, end the connection and are reported")
   func failures() async throws {
     let server = try await ServerUnderTest.start(
-      tls: serving(try Self.serverContext(asking: .noHostnameVerification)))
+      tls: TestTLS.serving(try TestTLS.serverContext(asking: .noHostnameVerification)))
     let raw = try await RawClient.connect(to: server.port)
     raw.send(Array("GET / HTTP/1.1\r\n\r\n".utf8))
     await raw.waitForEnd()
@@ -92,10 +65,12 @@ import Testing
       return
     }
     // With TLS 1.3, a client learns only from the end of the connection that it was refused.
-    if let connection = try? await connect(to: server.port, tls: Self.clientContext()) { _ = await connection.closed() }
+    if let connection = try? await connect(to: server.port, tls: TestTLS.clientContext()) {
+      _ = await connection.closed()
+    }
     let unknown = try await server.problems.next()
     #expect("\(unknown)".contains("TLS handshake failed"))
-    let connection = try await connect(to: server.port, tls: Self.clientContext(TestCertificates.shared.client))
+    let connection = try await connect(to: server.port, tls: TestTLS.clientContext(TestCertificates.shared.client))
     #expect(try await connection.unary(path: "/test.Service/Echo", message: ByteBuffer()) == ByteBuffer())
   }
 
@@ -104,10 +79,10 @@ import Testing
     let count = Counter()
     let pairs = [TestCertificates.shared.server, TestCertificates.shared.wrongName]
     let server = try await ServerUnderTest.start(
-      tls: ServerTLS(makeSide: { TLSSide(try Self.serverContext(pairs[count.add(1) - 1])) }
+      tls: ServerTLS(makeSide: { TLSSide(try TestTLS.serverContext(pairs[count.add(1) - 1])) }
       ))
-    let connection = try await connect(to: server.port, tls: Self.clientContext())
-    guard case .tlsFailed = await connectingError(server.port, tls: try Self.clientContext()) else {
+    let connection = try await connect(to: server.port, tls: TestTLS.clientContext())
+    guard case .tlsFailed = await connectingError(server.port, tls: try TestTLS.clientContext()) else {
       Issue.record("the second connection was accepted")
       return
     }
@@ -121,7 +96,7 @@ import Testing
     let server = try await ServerUnderTest.start(
       tls: ServerTLS(makeSide: {
         guard count.add(1) > 1 else { throw NoFile() }
-        return TLSSide(try Self.serverContext())
+        return TLSSide(try TestTLS.serverContext())
       }))
     let raw = try await RawClient.connect(to: server.port)
     await raw.waitForEnd()
@@ -130,7 +105,7 @@ import Testing
       Issue.record("\(problem)")
       return
     }
-    let connection = try await connect(to: server.port, tls: Self.clientContext())
+    let connection = try await connect(to: server.port, tls: TestTLS.clientContext())
     #expect(try await connection.unary(path: "/test.Service/Echo", message: ByteBuffer()) == ByteBuffer())
   }
 }

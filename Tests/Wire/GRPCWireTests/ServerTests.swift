@@ -5,6 +5,7 @@ import Synchronization
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
 
 /// A listener and our own client.
@@ -113,7 +114,7 @@ import Testing
   func pausedReceiver() async throws {
     let calls = Mailbox<ServerCallBox>()
     let counts = Counter()
-    let method = Method.stream { call, message in
+    let method = TestMethod.stream { call, message in
       guard message != nil else { return call.finish() }
       if counts.add(1) == 1 {
         call.isReceiving = false
@@ -140,7 +141,7 @@ import Testing
   @Test("A producer is notified when to wait for a slow reader, and when to continue")
   func slowReader() async throws {
     let refused = Counter()
-    let method = Method { call in Producer(call: call, size: 10_000, count: 1000, refused: refused) }
+    let method = TestMethod { call in Producer(call: call, size: 10_000, count: 1000, refused: refused) }
     let server = try await ServerUnderTest.start(calls: ["/test.Service/Produce": method])
     let connection = try await connect(to: server.port)
     let stream = try await connection.open(path: "/test.Service/Produce")

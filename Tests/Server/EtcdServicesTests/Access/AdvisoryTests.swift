@@ -6,6 +6,8 @@ import SwiftProtobuf
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 /// Each security advisory that etcd has published since 2020, as a test of etch. See also ``ServerAdvisoryTests``.
 ///
 /// These can't concern etch:

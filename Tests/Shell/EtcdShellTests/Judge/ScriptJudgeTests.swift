@@ -10,6 +10,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage
+@testable import ShellTestSupport
 
 /// Runs a random script with a flag against a ``FaultyEtcd``, and without the flag against an undisturbed twin.
 @Suite("The judge of scripts", .timeLimit(.minutes(60)))

@@ -1,5 +1,7 @@
 import ShellLanguage
 
+@testable import ShellTestSupport
+
 /// A command that `undo` would take back.
 struct UndoneCommand {
   /// Each key that it wrote, as it was before.

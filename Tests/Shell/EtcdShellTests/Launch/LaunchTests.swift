@@ -7,18 +7,10 @@ import Testing
 @testable import ShellCore
 @testable import ShellLanguage
 @testable import ShellTerminal
+@testable import ShellTestSupport
 
 @Suite("Command line arguments", .timeLimit(.minutes(5)))
 struct LaunchTests {
-  static func launch(
-    _ line: String, _ environment: [String: String] = [:], isInteractive: Bool = true, program: String = "etch"
-  ) throws -> Launch {
-    let words = try Tokenizer.statements(in: "x " + line)[0].words.dropFirst().map(\.bytes)
-    return try Launch(
-      arguments: [Array(program.utf8)] + words, environment: environment, isInteractive: isInteractive
-    )
-  }
-
   static func describe(_ source: ScriptSource) -> String {
     switch source {
     case .standardInput: "stdin"
@@ -58,7 +50,7 @@ struct LaunchTests {
       ("--version", "one-shot version", .remote), ("--help get", "one-shot help get", .remote),
     ])
   func ways(_ line: String, _ way: String, _ node: Launch.Node) throws {
-    let launch = try Self.launch(line)
+    let launch = try Launch.parse(line)
     #expect(Self.describe(launch.mode) == way)
     #expect(launch.node == node)
   }
@@ -74,7 +66,7 @@ struct LaunchTests {
     ])
   func earlyFlags(_ line: String, _ command: String, _ flag: String) throws {
     for program in ["etch", "etcdctl"] {
-      let launch = try Self.launch(line, program: program)
+      let launch = try Launch.parse(line, program: program)
       guard case .oneShot(let words) = launch.mode else { throw ShellError("no one-shot") }
       let parsed = try launch.table.parse(words)
       #expect(parsed.command.name == command)
@@ -84,16 +76,16 @@ struct LaunchTests {
 
   @Test("Endpoints given in several flags add up, and replace those of the variable")
   func severalEndpoints() throws {
-    let launch = try Self.launch("--endpoints a:1,b:1 get a --endpoints c:1", ["ETCDCTL_ENDPOINTS": "d:1"])
+    let launch = try Launch.parse("--endpoints a:1,b:1 get a --endpoints c:1", ["ETCDCTL_ENDPOINTS": "d:1"])
     #expect(launch.connection.endpoints == ["a:1", "b:1", "c:1"])
   }
 
   @Test("Flags for DNS discovery have no effect without a domain, and with one the nodes are remote")
   func discovery() throws {
-    let without = try Self.launch(
+    let without = try Launch.parse(
       "get a", ["ETCDCTL_INSECURE_DISCOVERY": "true", "ETCDCTL_DISCOVERY_SRV_NAME": "prod"])
     #expect(without.connection.endpoints == Connection.defaultEndpoints)
-    let with = try Self.launch("--discovery-srv example.com --discovery-srv-name prod")
+    let with = try Launch.parse("--discovery-srv example.com --discovery-srv-name prod")
     #expect(with.node == .remote)
     #expect(with.connection.discovery.domain == "example.com")
     #expect(with.connection.discovery.cluster == "prod")
@@ -101,17 +93,17 @@ struct LaunchTests {
 
   @Test("Only etcdctl waits for a server that hasn't started")
   func firstContact() throws {
-    #expect(try Self.launch("get a", program: "etcdctl").connection.followsEtcdctl)
-    #expect(try !Self.launch("get a").connection.followsEtcdctl)
-    #expect(try !Self.launch("get a", ["ETCDCTL_API": "2"], program: "etcdctl").connection.followsEtcdctl)
+    #expect(try Launch.parse("get a", program: "etcdctl").connection.followsEtcdctl)
+    #expect(try !Launch.parse("get a").connection.followsEtcdctl)
+    #expect(try !Launch.parse("get a", ["ETCDCTL_API": "2"], program: "etcdctl").connection.followsEtcdctl)
   }
 
   @Test(
     "Quotes and carriage returns that files leave around a variable's value are removed",
     arguments: ["\"http://a:1\"", "'http://a:1'", "http://a:1\r", "\"http://a:1\"\r", " http://a:1 "])
   func wrappedVariable(value: String) throws {
-    #expect(try Self.launch("", ["ETCDCTL_ENDPOINTS": value]).connection.endpoints == ["http://a:1"])
-    let other = try Self.launch("", ["ETCDCTL_CACERT": "\"/ca\"\r", "ETCDCTL_PASSWORD": "\"x\"\r"]).connection
+    #expect(try Launch.parse("", ["ETCDCTL_ENDPOINTS": value]).connection.endpoints == ["http://a:1"])
+    let other = try Launch.parse("", ["ETCDCTL_CACERT": "\"/ca\"\r", "ETCDCTL_PASSWORD": "\"x\"\r"]).connection
     #expect(other.caFile == "/ca" && other.password == "\"x\"")
   }
 
@@ -119,7 +111,7 @@ struct LaunchTests {
   func variablesOfVersion2() throws {
     func endpoints(_ variables: [String: String]) throws -> [String] {
       let all = variables.merging(["ETCDCTL_API": "2"]) { $1 }
-      let launch = try Self.launch("ls", all, program: "etcdctl")
+      let launch = try Launch.parse("ls", all, program: "etcdctl")
       #expect(launch.warnings.isEmpty)
       return launch.connection.endpoints
     }
@@ -127,7 +119,7 @@ struct LaunchTests {
     #expect(try endpoints(["ETCDCTL_PEERS": "a:1", "ETCDCTL_ENDPOINT": "b:1"]) == ["b:1"])
     #expect(try endpoints(["ETCDCTL_PEERS": "a:1", "ETCDCTL_ENDPOINTS": "c:1"]) == ["c:1"])
     #expect(
-      try Self.launch("get a", ["ETCDCTL_PEERS": "a:1"]).warnings.map(\.problem.message)
+      try Launch.parse("get a", ["ETCDCTL_PEERS": "a:1"]).warnings.map(\.problem.message)
         == ["ETCDCTL_PEERS is ignored unless ETCDCTL_API=2; use ETCDCTL_ENDPOINTS"])
   }
 
@@ -139,7 +131,7 @@ struct LaunchTests {
       ("get a", false), ("snapshot save f", false),
     ])
   func offline(_ line: String, _ needsNoNode: Bool) throws {
-    #expect(try Self.launch(line, program: "etcdctl").needsNoNode == needsNoNode)
+    #expect(try Launch.parse(line, program: "etcdctl").needsNoNode == needsNoNode)
   }
 
   @Test("Flags override a context from ~/.etchrc")
@@ -152,15 +144,15 @@ struct LaunchTests {
       context dev --endpoints c:1
       """, to: ".etchrc")
     let variables = ["HOME": home.path, "ETCDCTL_ENDPOINTS": "d:1"]
-    let prod = try Self.launch("--context prod get a", variables)
+    let prod = try Launch.parse("--context prod get a", variables)
     #expect(prod.connection.endpoints == ["a:1", "b:1"] && prod.connection.user == "alice" && prod.node == .remote)
-    let other = try Self.launch("get a --context dev --user me:x", variables)
+    let other = try Launch.parse("get a --context dev --user me:x", variables)
     #expect(other.connection.endpoints == ["c:1"] && other.connection.user == "me")
-    #expect(try Self.launch("get a", variables).connection.endpoints == ["d:1"])
-    #expect(throws: ShellError.self) { try Self.launch("--context pro get a", ["HOME": "/nonexistent"]) }
-    #expect(throws: ShellError.self) { try Self.launch("--context dev --data-dir d", variables) }
+    #expect(try Launch.parse("get a", variables).connection.endpoints == ["d:1"])
+    #expect(throws: ShellError.self) { try Launch.parse("--context pro get a", ["HOME": "/nonexistent"]) }
+    #expect(throws: ShellError.self) { try Launch.parse("--context dev --data-dir d", variables) }
     try home.write("context prod --user x", to: ".etchrc")
-    let broken = #expect(throws: ShellError.self) { try Self.launch("--context prod get a", variables) }
+    let broken = #expect(throws: ShellError.self) { try Launch.parse("--context prod get a", variables) }
     #expect(broken?.message == "\(home.path)/.etchrc:1:9: the context prod has no endpoint")
   }
 
@@ -169,7 +161,7 @@ struct LaunchTests {
     let home = TemporaryFolder()
     func endpoints(_ bytes: [UInt8]) throws -> [String] {
       try Data(bytes).write(to: URL(filePath: home.file(".etchrc")))
-      return try Self.launch("--context two get a", ["HOME": home.path]).connection.endpoints
+      return try Launch.parse("--context two get a", ["HOME": home.path]).connection.endpoints
     }
     let text = "# ü\rcontext one --endpoints a:1\rcontext two --endpoints b:1\r"
     #expect(try endpoints(Array(text.utf8)) == ["b:1"])
@@ -203,7 +195,7 @@ struct LaunchTests {
       put 'never closed
       """, to: ".etchrc")
     func connection(_ name: String) throws -> Connection {
-      try Self.launch("--context \(name) get a", ["HOME": home.path]).connection
+      try Launch.parse("--context \(name) get a", ["HOME": home.path]).connection
     }
     #expect(try connection("one").endpoints == ["a:1"])
     let three = try connection("three")
@@ -231,7 +223,7 @@ struct LaunchTests {
     let others = [
       "HOME": home.path, "ETCDCTL_ENDPOINTS": "c:1", "ETCDCTL_CACERT": "/ca", "ETCDCTL_INSECURE_TRANSPORT": "false",
     ]
-    let launch = try Self.launch("--context \(name)", variables.merging(others) { $1 })
+    let launch = try Launch.parse("--context \(name)", variables.merging(others) { $1 })
     var expected = Connection()
     expected.endpoints = ["a:1"]
     (expected.user, expected.password) = (name == "prod" ? "alice" : nil, password)
@@ -253,11 +245,11 @@ struct LaunchTests {
     let home = TemporaryFolder()
     try home.write(
       "context prod --endpoints a:1 --readonly --color red\ncontext dev --endpoints b:1\n", to: ".etchrc")
-    let launch = try Self.launch("--context prod", ["HOME": home.path])
+    let launch = try Launch.parse("--context prod", ["HOME": home.path])
     #expect(launch.settings.isReadOnly)
-    #expect(try Self.launch("--context prod --endpoints c:1", ["HOME": home.path]).settings.isReadOnly)
-    #expect(try !Self.launch("--context dev", ["HOME": home.path]).settings.isReadOnly)
-    #expect(try Self.launch("--context dev --readonly", ["HOME": home.path]).settings.isReadOnly)
+    #expect(try Launch.parse("--context prod --endpoints c:1", ["HOME": home.path]).settings.isReadOnly)
+    #expect(try !Launch.parse("--context dev", ["HOME": home.path]).settings.isReadOnly)
+    #expect(try Launch.parse("--context dev --readonly", ["HOME": home.path]).settings.isReadOnly)
     #expect(try launch.connection.open(Console(sink: CapturedSession.Sink())).style == "1;97;41")
 
     let session = Session(
@@ -280,7 +272,7 @@ struct LaunchTests {
     let home = TemporaryFolder()
     try home.write("context prod --endpoints a:1 --user alice\n", to: ".etchrc")
     let variables = ["HOME": home.path, "ETCDCTL_CONTEXT": "prod", "ETCDCTL_ENDPOINTS": "c:1"]
-    let connection = try Self.launch("", variables).connection
+    let connection = try Launch.parse("", variables).connection
     #expect(connection.endpoints == ["c:1"] && connection.user == "alice")
   }
 
@@ -292,32 +284,32 @@ struct LaunchTests {
       ("-c 'put a'", false), ("-f -", true),
     ])
   func standardInput(line: String, isTaken: Bool) throws {
-    #expect(try Self.launch(line).readsStandardInput == isTaken)
+    #expect(try Launch.parse(line).readsStandardInput == isTaken)
   }
 
   @Test("A token replaces the user, and a user the token that a variable has")
   func token() throws {
     let variables = ["ETCDCTL_USER": "root:x", "ETCDCTL_AUTH_JWT_TOKEN": "a.b.c"]
-    let fromVariable = try Self.launch("get a", variables).connection
+    let fromVariable = try Launch.parse("get a", variables).connection
     #expect(fromVariable.token == "a.b.c" && fromVariable.user == nil)
-    let fromFlag = try Self.launch("get a --auth-jwt-token d.e.f", ["ETCDCTL_USER": "root:x"]).connection
+    let fromFlag = try Launch.parse("get a --auth-jwt-token d.e.f", ["ETCDCTL_USER": "root:x"]).connection
     #expect(fromFlag.token == "d.e.f" && fromFlag.user == nil)
-    let user = try Self.launch("--user joe:y get a", variables).connection
+    let user = try Launch.parse("--user joe:y get a", variables).connection
     #expect(user.token == nil && user.user == "joe" && user.password == "y")
   }
 
   @Test("A password given together with a user is not used for another user")
   func passwordOfUser() throws {
     let variables = ["ETCDCTL_USER": "root:rootpw"]
-    #expect(try Self.launch("--user joe", variables).connection.password == nil)
-    #expect(try Self.launch("--user root", variables).connection.password == "rootpw")
+    #expect(try Launch.parse("--user joe", variables).connection.password == nil)
+    #expect(try Launch.parse("--user root", variables).connection.password == "rootpw")
     let separate = ["ETCDCTL_USER": "root", "ETCDCTL_PASSWORD": "x"]
-    #expect(try Self.launch("--user joe", separate).connection.password == "x")
+    #expect(try Launch.parse("--user joe", separate).connection.password == "x")
   }
 
   @Test("Without a terminal, standard input is a script")
   func standardInput() throws {
-    #expect(Self.describe(try Self.launch("", isInteractive: false).mode) == "stdin")
+    #expect(Self.describe(try Launch.parse("", isInteractive: false).mode) == "stdin")
   }
 
   @Test(
@@ -328,18 +320,18 @@ struct LaunchTests {
       ("get a", "one-shot get a"),
     ])
   func watchedKey(_ line: String, _ way: String) throws {
-    #expect(Self.describe(try Self.launch(line, ["ETCDCTL_WATCH_KEY": "/k"]).mode) == way)
-    #expect(try Self.launch(line, ["ETCDCTL_WATCH_KEY": "/k"]).warnings.isEmpty)
+    #expect(Self.describe(try Launch.parse(line, ["ETCDCTL_WATCH_KEY": "/k"]).mode) == way)
+    #expect(try Launch.parse(line, ["ETCDCTL_WATCH_KEY": "/k"]).warnings.isEmpty)
   }
 
   @Test("The server name for TLS can be set by a flag anywhere on the line, or by a variable")
   func serverName() throws {
     let environment = ["ETCDCTL_SERVER_NAME": "a.example"]
-    #expect(try Self.launch("", environment).connection.serverName == "a.example")
-    let flagged = try Self.launch("get k --server-name b.example --prefix", environment)
+    #expect(try Launch.parse("", environment).connection.serverName == "a.example")
+    let flagged = try Launch.parse("get k --server-name b.example --prefix", environment)
     #expect(flagged.connection.serverName == "b.example")
     #expect(Self.describe(flagged.mode) == "one-shot get k --prefix")
-    #expect(throws: ShellError.self) { try Self.launch("--server-name ''") }
+    #expect(throws: ShellError.self) { try Launch.parse("--server-name ''") }
   }
 
   @Test("Flags override variables")
@@ -349,7 +341,7 @@ struct LaunchTests {
       "ETCDCTL_WRITE_OUT": "json", "ETCDCTL_HEX": "true", "ETCDCTL_CACERT": "/ca", "ETCDCTL_API": "3",
       "ETCDCTL_INSECURE_SKIP_TLS_VERIFY": "true", "ETCDCTL_CERT": "",
     ]
-    let launch = try Self.launch("", environment)
+    let launch = try Launch.parse("", environment)
     #expect(launch.node == .remote)
     #expect(launch.connection.endpoints == ["a:1", "b:2"])
     #expect(launch.connection.user == "root")
@@ -362,40 +354,40 @@ struct LaunchTests {
     #expect(launch.settings.isHex)
     #expect(launch.warnings.isEmpty)
 
-    let flagged = try Self.launch("--endpoints c:3 --user joe --password x -w fields --hex=false get a", environment)
+    let flagged = try Launch.parse("--endpoints c:3 --user joe --password x -w fields --hex=false get a", environment)
     #expect(flagged.connection.endpoints == ["c:3"])
     #expect(flagged.connection.user == "joe")
     #expect(flagged.connection.password == "x")
     #expect(flagged.settings.format == .fields)
     #expect(!flagged.settings.isHex)
-    #expect(try Self.launch("--data-dir d", environment).node == .durable(directory: "d"))
+    #expect(try Launch.parse("--data-dir d", environment).node == .durable(directory: "d"))
   }
 
   @Test("An embedded node listens at the given address, also for a single command and despite variables")
   func listens() throws {
     let environment = ["ETCDCTL_ENDPOINTS": "a"]
     for line in ["--listen http://127.0.0.1:1,unix:///s", "--listen http://127.0.0.1:1,unix:///s get a"] {
-      let launch = try Self.launch(line, environment)
+      let launch = try Launch.parse(line, environment)
       #expect(launch.embedded.addresses == ["http://127.0.0.1:1", "unix:///s"])
       #expect(launch.node == .memory)
     }
-    #expect(try Self.launch("--listen http://127.0.0.1:1 --data-dir d").node == .durable(directory: "d"))
+    #expect(try Launch.parse("--listen http://127.0.0.1:1 --data-dir d").node == .durable(directory: "d"))
   }
 
   @Test("An unknown ETCDCTL variable causes a warning")
   func mistypedVariable() throws {
     #expect(
-      try Self.launch("", ["ETCDCTL_ENDPONTS": "a"]).warnings.map(\.problem.message)
+      try Launch.parse("", ["ETCDCTL_ENDPONTS": "a"]).warnings.map(\.problem.message)
         == ["ETCDCTL_ENDPONTS is not a known environment variable; did you mean ETCDCTL_ENDPOINTS?"])
   }
 
   @Test("Under the name etcdctl, the program behaves like etcdctl")
   func standIn() throws {
-    #expect(try Self.launch("get a", program: "/usr/bin/etcdctl").program == .etcdctl)
-    #expect(try Self.launch("get a").program == .etch)
-    #expect(Self.describe(try Self.launch("", program: "etcdctl").mode) == "one-shot help")
-    #expect(Self.describe(try Self.launch("get --help", program: "etcdctl").mode) == "one-shot get --help")
-    let refused = #expect(throws: ShellError.self) { try Self.launch("--data-dir d", program: "etcdctl") }
+    #expect(try Launch.parse("get a", program: "/usr/bin/etcdctl").program == .etcdctl)
+    #expect(try Launch.parse("get a").program == .etch)
+    #expect(Self.describe(try Launch.parse("", program: "etcdctl").mode) == "one-shot help")
+    #expect(Self.describe(try Launch.parse("get --help", program: "etcdctl").mode) == "one-shot get --help")
+    let refused = #expect(throws: ShellError.self) { try Launch.parse("--data-dir d", program: "etcdctl") }
     #expect(refused?.message == "unknown flag: --data-dir")
   }
 
@@ -431,7 +423,7 @@ struct LaunchTests {
       ("get a --endpoints", 1, "flag needs an argument: --endpoints"),
     ] as [(String, Int32, String)])
   func refused(_ line: String, _ status: Int32, _ message: String) {
-    let error = #expect(throws: ShellError.self) { try Self.launch(line) }
+    let error = #expect(throws: ShellError.self) { try Launch.parse(line) }
     #expect(error?.message == message)
     #expect(error?.status == status)
   }

@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ShellTestSupport
 
 @Suite("etch -- PROGRAM", .timeLimit(.minutes(10)))
 struct ProgramLaunchTests {

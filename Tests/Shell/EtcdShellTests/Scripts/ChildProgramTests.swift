@@ -3,6 +3,8 @@ import Platform
 import TestSupport
 import Testing
 
+@testable import ShellTestSupport
+
 @Suite("External programs", .timeLimit(.minutes(10)))
 struct ChildProgramTests {
   /// In these stories, a `sleep 600` that survives keeps a pipe open, so that the story times out.
@@ -76,7 +78,7 @@ struct ChildProgramTests {
   @Test("SIGTERM at the prompt stops a background program, and restores the terminal")
   func terminatedPrompt() throws {
     let home = TemporaryFolder()
-    let terminal = try PromptTests.start(home: home)
+    let terminal = try PseudoTerminal.prompt(home: home)
     terminal.type("lock L -- sh -c 'trap \"echo stopped > ~/log\" TERM; sleep 600 & echo $((20 + 3))x; wait' &\r")
     try terminal.wait(for: "23x")
     kill(terminal.processID, SIGTERM)

@@ -4,6 +4,7 @@ import Testing
 
 @testable import EtcdShell
 @testable import ShellCore
+@testable import ShellTestSupport
 
 @Suite(.timeLimit(.minutes(5)))
 struct DescriptorLimitTests {

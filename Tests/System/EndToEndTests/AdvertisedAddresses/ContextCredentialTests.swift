@@ -1,6 +1,8 @@
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite("The credentials of a context stay with its cluster", .timeLimit(.minutes(5)))
 struct ContextCredentialTests {
   private let home = TemporaryFolder()

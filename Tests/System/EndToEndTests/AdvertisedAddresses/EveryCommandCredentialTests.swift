@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ServerTestSupport
 @testable import ShellCore
 
 @Suite("A member advertises the address of another cluster's server", .timeLimit(.minutes(5)))

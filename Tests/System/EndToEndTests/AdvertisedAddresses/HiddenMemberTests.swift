@@ -2,6 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite("Members that can't be reached from here", .timeLimit(.minutes(5)))
 struct HiddenMemberTests {
   @Test("If all members advertise one address, its answer counts only for the member that gave it")

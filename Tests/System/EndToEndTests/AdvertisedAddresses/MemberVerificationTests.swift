@@ -4,6 +4,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
+
 @Suite("What proves that an advertised address leads to a member", .timeLimit(.minutes(5)))
 struct MemberVerificationTests {
   private let root = ThreeMembers.root

@@ -1,7 +1,8 @@
 import Foundation
 import TestSupport
 import Testing
-@testable import EndToEndTests
+
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct HiddenMemberInteropTests {
   @Test("Through a gRPC load balancer, a rolling operation uses the members' own addresses", .needsProgram("haproxy"))

@@ -2,7 +2,8 @@ import EtcdAPI
 import Foundation
 import TestSupport
 import Testing
-@testable import EndToEndTests
+
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct MemberVerificationInteropTests {
   private static let releases = Set(RealEtcd.releases + [RealEtcd.newest, .etch]).sorted { $0.rawValue < $1.rawValue }

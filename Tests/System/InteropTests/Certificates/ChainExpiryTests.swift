@@ -2,8 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import ServerTestSupport
 @testable import TransportSecurity
-@testable import EndToEndTests
 
 @Suite("A chain expires with its earliest certificate", .needsOpenSSL, .timeLimit(.minutes(5)))
 struct ChainExpiryTests {

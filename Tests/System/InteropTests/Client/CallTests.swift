@@ -3,7 +3,8 @@ import EtcdClient
 import Foundation
 import TestSupport
 import Testing
-@testable import EtcdClientTests
+
+@testable import ServerTestSupport
 
 @Suite("Calls, against real etcd", .needsEtcd, .timeLimit(.minutes(2)))
 struct CallTests {

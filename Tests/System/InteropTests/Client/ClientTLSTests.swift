@@ -3,7 +3,8 @@ import EtcdClient
 import Foundation
 import TestSupport
 import Testing
-@testable import EtcdClientTests
+
+@testable import ServerTestSupport
 
 @Suite("TLS, against real etcd", .needsEtcd, .timeLimit(.minutes(2)))
 struct ClientTLSTests {

@@ -4,7 +4,8 @@ import Foundation
 import Synchronization
 import TestSupport
 import Testing
-@testable import EtcdClientTests
+
+@testable import ServerTestSupport
 
 @Suite("Watches, against real etcd", .needsEtcd, .timeLimit(.minutes(2)))
 struct ClientWatchTests {

@@ -3,17 +3,16 @@ import EtcdClient
 import Foundation
 import TestSupport
 import Testing
-@testable import EtcdClientTests
+
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(2))) struct ErrorInteropTests {
-  private let helpers = ErrorTests()
-
   @Test("An HTTP/1 port, as for peers and metrics", .needsEtcd, arguments: RealEtcd.releases)
   func metricsPort(release: RealEtcd.Release) async throws {
     let port = FreePort.pick()
     let server = try await RealEtcd.start(
       release, .init(arguments: ["--listen-metrics-urls", "http://127.0.0.1:\(port)"]))
-    let error = await helpers.get(try RemoteEtcd("127.0.0.1:\(port)"))
+    let error = await failureOfGet(on: try RemoteEtcd("127.0.0.1:\(port)"))
     #expect(error?.message == "cannot reach etcd at 127.0.0.1:\(port)")
     #expect(
       error?.cause
@@ -25,7 +24,7 @@ import Testing
     #expect(error?.remedy?.contains("not its peer URL (2380) or metrics URL") == true)
     #expect(error?.connectionProblem == .protocolMismatch)
     // The peer port of 3.4 and 3.5 also serves etcd's API, as etcdctl shows.
-    let atPeerPort = await helpers.get(try RemoteEtcd("127.0.0.1:\(server.peerPort)"))
+    let atPeerPort = await failureOfGet(on: try RemoteEtcd("127.0.0.1:\(server.peerPort)"))
     #expect(atPeerPort?.remedy == (release == .v37 ? error?.remedy : nil))
     #expect((atPeerPort != nil) == (release == .v37))
   }
@@ -37,7 +36,7 @@ import Testing
     _ = try await etcd.put(PutRequest("a", "1"))
     members[1].kill()
     try await eventually { try await etcd.status(StatusRequest(), at: members[0].clientURL).leader == 0 }
-    let error = await CommandTimeout.$current.withValue(.seconds(1)) { await helpers.get(etcd) }
+    let error = await CommandTimeout.$current.withValue(.seconds(1)) { await failureOfGet(on: etcd) }
     #expect(error?.cause?.contains("no leader") == true, "\(error as Any)")
     #expect(error?.message == "no answer from \(members[0].clientURL) within 1s")
     #expect(error?.remedy != nil)
@@ -59,7 +58,7 @@ import Testing
   }
 
   private func expectSilence(of server: RealEtcd, _ clients: [RemoteEtcd]) async {
-    let read = await helpers.get(clients[0])
+    let read = await failureOfGet(on: clients[0])
     #expect(read?.code == .deadlineExceeded)
     #expect(read?.message == "no answer from \(server.clientURL) within 0.25s")
     #expect(
@@ -86,12 +85,12 @@ import Testing
     let etcd = try RemoteEtcd(server.clientURL)
     for index in 0..<9 { _ = try await etcd.put(PutRequest("a", "\(index)")) }
     _ = try await etcd.compact(.with { $0.revision = 7 })
-    let error = await helpers.get(etcd, RangeRequest("a", revision: 3))
+    let error = await failureOfGet(on: etcd, RangeRequest("a", revision: 3))
     #expect(error?.code == .outOfRange)
     #expect(error?.message == "etcdserver: mvcc: required revision has been compacted")
     #expect(error?.cause == "the requested revision was compacted")
     #expect(try await etcd.range(RangeRequest("a", revision: 7)).count == 1)
-    let future = await helpers.get(etcd, RangeRequest("a", revision: 99))
+    let future = await failureOfGet(on: etcd, RangeRequest("a", revision: 99))
     #expect(future?.message == "etcdserver: mvcc: required revision is a future revision")
     #expect(future?.remedy != nil)
   }
@@ -135,7 +134,7 @@ import Testing
     let etcd = try RemoteEtcd("127.0.0.1:\(port)")
     var error: EtcdError?
     try await eventually {
-      error = await helpers.get(etcd)
+      error = await failureOfGet(on: etcd)
       return error?.connectionProblem != .refused
     }
     #expect(error?.message == "127.0.0.1:\(port) is not etcd")

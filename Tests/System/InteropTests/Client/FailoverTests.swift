@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdClient
-@testable import EtcdClientTests
+@testable import ServerTestSupport
 
 @Suite("Several endpoints", .timeLimit(.minutes(2)))
 struct FailoverTests {

@@ -1,13 +1,12 @@
 import EtcdAPI
-import Foundation
 import TestSupport
 import Testing
 
 @testable import EtcdClient
-@testable import EtcdClientTests
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct MemberFailoverInteropTests {
-  private let helpers = MemberFailoverTests()
+  private let roster = MemberRoster()
 
   /// For a call that will get no answer.
   private func briefly(_ body: () async throws(EtcdError) -> some Any) async -> EtcdError? {
@@ -18,7 +17,7 @@ import Testing
   func forward() async throws {
     let members = try await RealEtcd.startCluster(of: 2)
     let relay = try await Relay(to: members[0].clientPort)
-    let etcd = try RemoteEtcd("127.0.0.1:\(relay.port)") { $0.roster = helpers.roster }
+    let etcd = try RemoteEtcd("127.0.0.1:\(relay.port)") { $0.roster = roster }
     _ = try await etcd.put(PutRequest("a", "1"))
     _ = try await etcd.memberList(MemberListRequest())
     #expect(!etcd.connector.hasOthers)
@@ -36,10 +35,10 @@ import Testing
     let other = try await RealEtcd.start()
     let given = "http://127.0.0.1:\(FreePort.pick())"
     let header = ResponseHeader.with { ($0.clusterID, $0.memberID) = (7, 1) }
-    helpers.roster.learn(
-      [helpers.member(1, at: given), helpers.member(2, at: other.clientURL)], from: header, at: try Endpoint(given))
+    roster.learn(
+      [Member(1, at: given), Member(2, at: other.clientURL)], from: header, at: try Endpoint(given))
     let etcd = try RemoteEtcd(given) {
-      ($0.roster, $0.user) = (helpers.roster, .init(name: "joe", password: "secret"))
+      ($0.roster, $0.user) = (roster, .init(name: "joe", password: "secret"))
       $0.userIsIgnored = { Issue.record("the other cluster has got the password") }
     }
     let refusal = await failure { () async throws(EtcdError) in try await etcd.put(PutRequest("a", "1")) }
@@ -55,7 +54,7 @@ import Testing
     try await members[0].enableAuthentication(rootPassword: "secret")
     let etcd = try RemoteEtcd(members[0].clientURL) {
       ($0.roster, $0.user, $0.keepAliveInterval) = (
-        helpers.roster, .init(name: "root", password: "secret"), .seconds(600)
+        roster, .init(name: "root", password: "secret"), .seconds(600)
       )
     }
     try await eventually {

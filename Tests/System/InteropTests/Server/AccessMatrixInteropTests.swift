@@ -1,11 +1,9 @@
-import Foundation
 import TestSupport
 import Testing
-@testable import EtcdServicesTests
+
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct AccessMatrixInteropTests {
-  private let helpers = AccessMatrixTests()
-
   @Test("Each RPC refuses callers with etcd's code and message", .needsEtcd35)
-  func sameRefusals() async throws { try await helpers.check(besideEtcd: true) }
+  func sameRefusals() async throws { try await AccessMatrix().check(besideEtcd: true) }
 }

@@ -2,7 +2,8 @@ import EtcdAPI
 import EtcdServices
 import TestSupport
 import Testing
-@testable import EtcdServicesTests
+
+@testable import ServerTestSupport
 
 /// Compares the calls that members of etch and etcd accept as a learner, without a leader, and for a new token.
 @Suite(.needsEtcd35, .timeLimit(.minutes(3))) struct AdmissionRouterTests {

@@ -4,7 +4,8 @@ import EtcdServer
 import Foundation
 import TestSupport
 import Testing
-@testable import EtcdServicesTests
+
+@testable import ServerTestSupport
 
 /// Compares the results of several users' requests on etcd and on a node.
 ///

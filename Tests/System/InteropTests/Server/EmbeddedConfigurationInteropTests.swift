@@ -1,14 +1,13 @@
 import Foundation
 import TestSupport
 import Testing
-@testable import ServerProcessTests
 
 @Suite(.timeLimit(.minutes(5))) struct EmbeddedConfigurationInteropTests {
-  private let helpers = EmbeddedConfigurationTests()
+  private let folder = TemporaryFolder()
 
   @Test("A Python client with mutual TLS outlives the leader", .needsPython("etcd3"))
   func pythonClient() async throws {
-    try helpers.folder.write(
+    try folder.write(
       """
       import os, subprocess
       os.environ["PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION"] = "python"
@@ -26,17 +25,17 @@ import Testing
           except etcd3.exceptions.ConnectionFailedError:
               print("down")
       """, to: "client.py")
-    let output = try await helpers.run(
-      #""$ETCH" --nodes 3 --config-file etcd.yml -- python3 client.py"#, with: helpers.mutualTLS)
+    let output = try await folder.runConfigured(
+      #""$ETCH" --nodes 3 --config-file etcd.yml -- python3 client.py"#, with: TestCertificates.mutualTLSConfiguration)
     #expect(output.text.split(separator: "\n").suffix(3).sorted() == ["down", "paid", "paid"], "\(output)")
   }
 
   @Test("Probes succeed only after the seed", .needsProgram("curl"))
   func readiness() async throws {
-    try helpers.folder.write(
+    try folder.write(
       #"for path in livez readyz health; do curl -so /dev/null -w '%{http_code} ' "$ETCH_ENDPOINTS/$path"; done"#,
       to: "probe")
-    let output = try await helpers.run(#""$ETCH" -c '!sh probe > seed' -- sh probe; cat seed"#)
+    let output = try await folder.runConfigured(#""$ETCH" -c '!sh probe > seed' -- sh probe; cat seed"#)
     #expect(output.text == "200 200 200 200 503 503 ", "\(output)")
   }
 }

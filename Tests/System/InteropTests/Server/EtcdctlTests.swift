@@ -1,7 +1,8 @@
 import EtcdAPI
 import TestSupport
 import Testing
-@testable import EtcdServicesTests
+
+@testable import ServerTestSupport
 
 /// Runs etcdctl against a node.
 @Suite(.needsEtcd, .timeLimit(.minutes(5))) struct EtcdctlTests {

@@ -1,15 +1,12 @@
 import EtcdAPI
 import EtcdState
-import Foundation
 import TestSupport
 import Testing
 
 @testable import EtcdServer
-@testable import EtcdServerTests
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(3))) struct MemberInteropTests {
-  private let helpers = MemberTests()
-
   @Test(
     "With --force-new-cluster, one member of an etcd cluster continues alone, with all acknowledged writes",
     .needsEtcd35)
@@ -26,16 +23,16 @@ import Testing
     }
     configuration.forcesNewCluster = true
     let node = try EtcdNode.boot(configuration)
-    #expect(try await helpers.keys(of: node) == (10..<40).map { "k\($0)" })
-    let alone = try await helpers.members(of: node)
+    #expect(try await node.allKeys() == (10..<40).map { "k\($0)" })
+    let alone = try await node.listedMembers()
     #expect(alone.map(\.name) == ["node-b"])
     #expect(alone[0].peerUrls == [cluster[1].peerURL])
     await node.close()
 
     configuration.forcesNewCluster = false
     let again = try EtcdNode.boot(configuration)
-    #expect(try await helpers.members(of: again) == alone)
-    #expect(try await helpers.keys(of: again).count == 30)
+    #expect(try await again.listedMembers() == alone)
+    #expect(try await again.allKeys().count == 30)
     await again.close()
   }
 }

@@ -5,7 +5,8 @@ import Foundation
 import NIOCore
 import TestSupport
 import Testing
-@testable import EtcdServicesTests
+
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct MetricsInteropTests {
   @Test("A Prometheus client can read /metrics", .needsPython("prometheus_client"))

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @testable import PeerTransport
-@testable import PeerTransportTests
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(1))) struct PeerHTTPInteropTests {
   private struct Request: CustomStringConvertible, Sendable {

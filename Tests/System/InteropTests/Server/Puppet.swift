@@ -1,10 +1,9 @@
 import EtcdAPI
-import EtcdServer
 import TestSupport
 
 @testable import EtcdServer
 @testable import PeerTransport
-@testable import PeerTransportTests
+@testable import ServerTestSupport
 
 /// A simulated member in a cluster of two with a real etcd. It votes for etcd and acknowledges its entries, so that etcd can
 /// lead and serve clients.

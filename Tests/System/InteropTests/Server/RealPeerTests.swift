@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 @testable import PeerTransport
-@testable import PeerTransportTests
+@testable import ServerTestSupport
 
 @Suite("etcd in a cluster with a simulated member", .timeLimit(.minutes(3)))
 struct RealPeerTests {
@@ -135,7 +135,7 @@ struct RealPeerTests {
     let puppet = try await Puppet.start(release)
     try puppet.etcd.spawn()
     try await puppet.station.connected(to: puppet.other)
-    var snapshot = SnapshotTransferTests.snapshot(to: puppet.other, keys: 500)
+    var snapshot = SnapshotMessage.sample(to: puppet.other, keys: 500)
     var members: [Member] = []
     for (id, url) in [(puppet.id, puppet.station.url), (puppet.other, puppet.etcd.peerURL)] {
       members.append(Station.member(id, [url]))

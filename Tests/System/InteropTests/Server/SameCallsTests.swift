@@ -3,7 +3,8 @@ import Foundation
 import SwiftProtobuf
 import TestSupport
 import Testing
-@testable import EtcdServicesTests
+
+@testable import ServerTestSupport
 
 /// Makes the same calls to etcd and to a node, and compares responses, headers, codes and messages.
 @Suite(.timeLimit(.minutes(5))) struct SameCallsTests {

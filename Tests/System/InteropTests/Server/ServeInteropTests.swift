@@ -2,11 +2,10 @@ import EtcdAPI
 import Foundation
 import TestSupport
 import Testing
-@testable import ServerProcessTests
+
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(3))) struct ServeInteropTests {
-  private let helpers = ServeTests()
-
   @Test("With TLS, only clients with a trusted certificate are served", .needsEtcd35)
   func servesTLS() async throws {
     let certificates = TestCertificates.shared
@@ -16,8 +15,8 @@ import Testing
     #expect(
       try await etch.etcdctl("get", "a", client: certificates.strangeClient, environment: .defaultTimeouts).status == 1)
     #expect(try await etch.etcdctl("get", "a", environment: .defaultTimeouts).status == 1)
-    #expect(try helpers.messages(etch.log).contains("serving client traffic securely"))
-    #expect(try helpers.messages(etch.log).contains("rejected connection on client endpoint"))
+    #expect(try JSONLog.messages(etch.log).contains("serving client traffic securely"))
+    #expect(try JSONLog.messages(etch.log).contains("rejected connection on client endpoint"))
   }
 
   @Test("Members of etcd and etch form a cluster with generated certificates, and use them again", .needsEtcd35)

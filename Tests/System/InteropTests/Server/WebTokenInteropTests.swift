@@ -1,20 +1,18 @@
-import Crypto
-import CryptoExtras
 import Foundation
 import TestSupport
 import Testing
 
 @testable import EtcdServer
-@testable import EtcdServerTests
+@testable import ServerTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct WebTokenInteropTests {
-  private let helpers = WebTokenTests()
+  private let folder = TemporaryFolder()
 
   @Test(
     "Signatures of OpenSSL are accepted, but not in part", .needsOpenSSL, arguments: ["HS", "RS", "PS"],
     [256, 384, 512])
   func openSSL(kind: String, bits: Int) async throws {
-    let (key, file) = (WebTokenTests.keys[0].privateKey, helpers.folder.file("key"))
+    let (key, file) = (SigningKeys.all[0].privateKey, folder.file("key"))
     try key.write(toFile: file, atomically: true, encoding: .utf8)
     let padding = kind == "PS" ? ["-sigopt", "rsa_padding_mode:pss", "-sigopt", "rsa_pss_saltlen:digest"] : []
     let arguments = ["dgst", "-sha\(bits)", "-binary"] + (kind == "HS" ? ["-hmac", key] : ["-sign", file]) + padding

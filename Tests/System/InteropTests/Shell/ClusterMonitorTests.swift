@@ -3,14 +3,12 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import ClusterCommands
 @testable import Connections
 @testable import EtcdShell
-@testable import ShellPrompt
 @testable import ShellCore
-@testable import ShellLanguage
+@testable import ShellPrompt
 @testable import ShellTerminal
-@testable import EtcdShellTests
+@testable import ShellTestSupport
 
 @Suite("The prompt reports changes of a real cluster", .timeLimit(.minutes(5)))
 struct ClusterMonitorTests {
@@ -62,7 +60,7 @@ struct ClusterMonitorTests {
     }
 
     func run(_ line: String) async throws {
-      for statement in try Tokenizer.statements(in: line) { try await session.run(statement) }
+      try await session.run(lines: line)
     }
   }
 

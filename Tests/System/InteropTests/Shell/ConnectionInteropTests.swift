@@ -6,7 +6,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellLanguage
 @testable import ShellTerminal
-@testable import EtcdShellTests
+@testable import ShellTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct ConnectionInteropTests {
   @Test(

@@ -1,15 +1,14 @@
 import Foundation
 import TestSupport
 import Testing
-@testable import EtcdShellTests
+
+@testable import ShellTestSupport
 
 @Suite(.timeLimit(.minutes(10))) struct FileWritingInteropTests {
-  private let helpers = FileWritingTests()
-
-  @Test("A full disk", .needsUserNamespaces, arguments: FileWritingTests.writers)
-  func fullDisk(writer: FileWritingTests.Writer) async throws {
-    let output = try await helpers.run(
-      writer, with: "unshare --map-root-user --mount",
+  @Test("A full disk", .needsUserNamespaces, arguments: WritingCommand.all)
+  func fullDisk(writer: WritingCommand) async throws {
+    let output = try await writer.run(
+      with: "unshare --map-root-user --mount",
       """
       mkdir disk; mount -t tmpfs -o size=4m tmpfs disk; mkdir disk/out; mount --bind disk/out out; prepare
       cat /dev/zero > disk/filler 2> /dev/null; truncate -s -500K disk/filler

@@ -1,17 +1,14 @@
 import TestSupport
 import Testing
 
-@testable import EtcdShell
 @testable import ShellHelp
-@testable import ShellCore
-@testable import EtcdShellTests
 
 @Suite(.timeLimit(.minutes(5))) struct HelpLayoutInteropTests {
   private let help = HelpPage(table: .standard)
 
   @Test("The pager says how to quit, and Ctrl-C returns to the prompt", .needsProgram("less"))
   func pager() async throws {
-    let terminal = try PromptTests.start(environment: ["PAGER": nil])
+    let terminal = try PseudoTerminal.prompt(environment: ["PAGER": nil])
     terminal.type("help all\r")
     try terminal.wait(for: "q quits")
     // less misses a Ctrl-C that arrives after it has drawn its prompt, but before it begins to read.

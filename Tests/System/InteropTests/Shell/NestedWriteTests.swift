@@ -1,7 +1,6 @@
 import Foundation
 import TestSupport
 import Testing
-@testable import EtcdShellTests
 
 /// `--batch` and `--atomic` nest more than 128 writes. etcd treats some things differently there, depending on its release.
 @Suite("Nested writes obey the rules of flat ones", .needsEtcd, .timeLimit(.minutes(5)))

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 @testable import ShellHelp
-@testable import EtcdShellTests
+@testable import ShellTestSupport
 
 @Suite(.timeLimit(.minutes(10))) struct ProgramLaunchInteropTests {
   /// Saves each `etch` and `python` block under the name in its first line, and runs the `sh` blocks.

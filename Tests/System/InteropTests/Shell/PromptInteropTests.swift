@@ -3,13 +3,12 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
-@testable import EtcdShellTests
 
 @Suite(.timeLimit(.minutes(5))) struct PromptInteropTests {
   @Test("The restart of a server is reported above the line being typed", .needsEtcd35)
   func restart() async throws {
     let etcd = try await RealEtcd.start(.v35)
-    let terminal = try PromptTests.start(["--endpoints", etcd.clientURL])
+    let terminal = try PseudoTerminal.prompt(["--endpoints", etcd.clientURL])
     terminal.type("put a 1\r")
     try terminal.wait(for: "OK")
     try terminal.wait(for: "\r\n")

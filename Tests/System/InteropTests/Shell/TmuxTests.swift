@@ -3,7 +3,6 @@ import TestSupport
 import Testing
 
 @testable import LineEditing
-@testable import LineEditingTests
 
 /// Tests with a real terminal, tmux, especially for resizing and its own widths of characters.
 @Suite(.needsTmux, .timeLimit(.minutes(5)))

@@ -3,8 +3,7 @@ import EtcdClient
 import TestSupport
 import Testing
 
-@testable import EtcdClientTests
-@testable import EtcdShellTests
+@testable import ServerTestSupport
 
 @Suite("Typing ahead of Tab", .needsEtcd35, .timeLimit(.minutes(10)))
 struct TypeAheadInteropTests {
@@ -26,7 +25,7 @@ struct TypeAheadInteropTests {
     let start = try await etcd.txn(TxnRequest(Self.keys.map { .put($0, "") })).header.revision
     let link = try await SlowLink(
       to: server.clientPort, megabitsPerSecond: 1000, roundTrip: .milliseconds(milliseconds))
-    let terminal = try PromptTests.start(["--endpoints", link.clientURL])
+    let terminal = try PseudoTerminal.prompt(["--endpoints", link.clientURL])
     try terminal.wait(for: "Ctrl-D exits")
     var expected: [String] = []
     for number in 0..<20 {
@@ -48,7 +47,7 @@ struct TypeAheadInteropTests {
   @Test("If Tab gets no answer, the line stays in the editor", arguments: [false, true])
   func silence(isInterrupted: Bool) async throws {
     let server = try await RealEtcd.start()
-    let terminal = try PromptTests.start(["--endpoints", server.clientURL], environment: ["NO_COLOR": "1"])
+    let terminal = try PseudoTerminal.prompt(["--endpoints", server.clientURL], environment: ["NO_COLOR": "1"])
     _ = try terminal.run("put /config 1")
     server.freeze()
     defer { server.thaw() }

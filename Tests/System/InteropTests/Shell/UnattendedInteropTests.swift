@@ -6,7 +6,6 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
-@testable import EtcdShellTests
 
 @Suite(.timeLimit(.minutes(10))) struct UnattendedInteropTests {
   @Test("An export that a signal ends can't pass for the whole", .needsEtcd, arguments: ["TERM", "HUP"])

@@ -2,8 +2,8 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
-@testable import GRPCWireTests
 
 /// HTTP requests other than gRPC, sent by curl over both protocols, and by hand.
 @Suite(.needsProgram("curl"), .timeLimit(.minutes(3)))

@@ -2,8 +2,8 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
-@testable import GRPCWireTests
 
 /// Independent clients.
 @Suite(.timeLimit(.minutes(3))) struct IndependentClientsTests {
@@ -51,11 +51,11 @@ import Testing
     let ends = Mailbox<GRPCStatus.Code>()
     let server = try await ServerUnderTest.start(calls: [
       "/test.Service/Wait": .waiting(ends),
-      "/test.Service/GreetAndWait": Method { call in
+      "/test.Service/GreetAndWait": TestMethod { call in
         call.send(ByteBuffer())
-        return Method.waiting(ends).make(call)
+        return TestMethod.waiting(ends).make(call)
       },
-      "/test.Service/Produce": Method { Producer(call: $0, size: 10_000, count: 1000, refused: Counter()) },
+      "/test.Service/Produce": TestMethod { Producer(call: $0, size: 10_000, count: 1000, refused: Counter()) },
     ])
     let output = try await Program.run("python3", ["-c", Self.script, "127.0.0.1:\(server.port)"])
     #expect(output.text == "good\n", "\(output)")

@@ -4,8 +4,8 @@ import NIOPosix
 import TestSupport
 import Testing
 
+@testable import GRPCTestSupport
 @testable import GRPCWire
-@testable import GRPCWireTests
 
 /// Another program's server. It ends with this object, and after two minutes in any case.
 private final class PeerProcess: Sendable {
@@ -30,7 +30,7 @@ private final class PeerProcess: Sendable {
     let deadline = ContinuousClock.now + testTimeout
     while true {
       do {
-        return try await GRPCWireTests.connect(to: Int(port))
+        return try await GRPCTestSupport.connect(to: Int(port))
       } catch {
         guard case .refused = error, ContinuousClock.now < deadline else { throw error }
         try await Task.sleep(for: .milliseconds(10))

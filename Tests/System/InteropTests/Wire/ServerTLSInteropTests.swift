@@ -1,18 +1,14 @@
-import NIOCore
-import NIOPosix
-import NIOSSL
 import TestSupport
 import Testing
-@testable import GRPCWireTests
+
+@testable import GRPCTestSupport
 
 @Suite(.timeLimit(.minutes(3))) struct ServerTLSInteropTests {
-  private let helpers = ServerTLSTests()
-
   @Test(
     "HTTP is served over TLS beside it", .needsProgram("curl"),
     arguments: [("--http1.1", "1.1"), ("--http2", "2")])
   func http(option: String, version: String) async throws {
-    let server = try await ServerUnderTest.start(tls: helpers.serving(try ServerTLSTests.serverContext()))
+    let server = try await ServerUnderTest.start(tls: TestTLS.serving(try TestTLS.serverContext()))
     let output = try await Program.run(
       "curl",
       [

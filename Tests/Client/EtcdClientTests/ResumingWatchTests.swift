@@ -1,0 +1,48 @@
+import EtcdAPI
+import Foundation
+import GRPCWire
+import NIOCore
+import NIOPosix
+import TestSupport
+import Testing
+
+@testable import EtcdClient
+@testable import ServerTestSupport
+
+@Suite(.timeLimit(.minutes(1))) struct ResumingWatchTests {
+  /// Like a proxy that has sent the watch to a frozen member, and all other calls to a working one.
+  private final class Proxy: CallRouter, HTTPRouter {
+    func hasService(_ name: String) -> Bool { true }
+    func open(_ request: HTTPRequest, _ exchange: HTTPExchange) { exchange.end() }
+    func open(_ call: ServerCall) -> (any CallReceiver)? { Responder(call) }
+  }
+
+  private final class Responder: CallReceiver {
+    private let call: ServerCall
+
+    init(_ call: ServerCall) { self.call = call }
+
+    func received(_ message: ByteBuffer) {}
+
+    func receivedEnd() {
+      call.send(RangeResponse.with { $0.kvs = [.with { $0.value = Data(count: 10_000) }] }.encoded())
+      call.finish()
+    }
+  }
+
+  @Test("A watch that gets no response times out, although other calls keep the connection busy")
+  func busyConnection() async throws {
+    let proxy = Proxy()
+    let listener = try await Listener.bind(
+      .host("127.0.0.1", port: 0), calls: proxy, http: proxy, group: .singletonMultiThreadedEventLoopGroup)
+    let etcd = try RemoteEtcd("127.0.0.1:\(listener.port!)")
+    _ = try await etcd.range(RangeRequest())
+    let reader = Task { while !Task.isCancelled { _ = try await etcd.range(RangeRequest()) } }
+    let error = await CommandTimeout.$current.withValue(.milliseconds(200)) {
+      await failure { () async throws(EtcdError) in try await etcd.watch(WatchCreateRequest()) }
+    }
+    #expect(error?.code == .deadlineExceeded)
+    reader.cancel()
+    await listener.shutDown(within: .zero)
+  }
+}

@@ -1,0 +1,188 @@
+import EtcdAPI
+import EtcdServer
+import Foundation
+import SwiftProtobuf
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import ClusterCommands
+@testable import EtcdShell
+@testable import Keyspace
+@testable import ShellLanguage
+@testable import ShellTestSupport
+
+@Suite("Mirrors", .timeLimit(.minutes(1)))
+struct MirrorTests {
+  /// Fails one call.
+  private final class Interrupted: EtcdWrapper {
+    let base: any Etcd
+    private let callsLeft: Atomic<Int>
+
+    init(_ base: any Etcd, atCall number: Int) {
+      self.base = base
+      callsLeft = Atomic(number)
+    }
+
+    func call<Request: Message, Response: Message>(
+      _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+    ) async throws(EtcdError) -> Response {
+      if callsLeft.subtract(1, ordering: .relaxed).newValue == 0 { throw .stopped }
+      return try await base.call(rpc, request, at: endpoint)
+    }
+  }
+
+  /// Like a slow link: a transaction above a size times out.
+  private final class Slow: EtcdWrapper {
+    let base: any Etcd
+    let bytesMax = Atomic(20_000)
+
+    init(_ base: any Etcd) { self.base = base }
+
+    func call<Request: Message, Response: Message>(
+      _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+    ) async throws(EtcdError) -> Response {
+      let size = (request as? TxnRequest)?.success.reduce(0) { $0 + $1.requestPut.value.count } ?? 0
+      if size > bytesMax.load(ordering: .relaxed) { throw EtcdError(.deadlineExceeded, "context deadline exceeded") }
+      return try await base.call(rpc, request, at: endpoint)
+    }
+  }
+
+  private func put(_ etcd: EtcdNode, _ key: String, _ value: String) async throws {
+    _ = try await etcd.put(PutRequest(key, value))
+  }
+
+  private func contents(_ etcd: EtcdNode) async throws -> [String: String] {
+    let all = KeyRange.all
+    let kvs = try await etcd.range(
+      .with {
+        $0.key = all.key
+        $0.rangeEnd = all.end
+      }
+    ).kvs
+    return Dictionary(
+      uniqueKeysWithValues: kvs.map {
+        (String(decoding: $0.key, as: UTF8.self), String(decoding: $0.value, as: UTF8.self))
+      })
+  }
+
+  @Test("The first copy waits for a source that has answered before")
+  func interruptedSource() async throws {
+    let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
+    for number in 0..<100 { try await put(source, "/app/\(number)", "\(number)") }
+    await #expect(throws: EtcdError.stopped) {
+      try await Mirror(from: Interrupted(source, atCall: 1), Data(), to: destination, Data()).run()
+    }
+    let mirror = Mirror(from: Interrupted(source, atCall: 2), Data(), to: destination, Data())
+    let running = Task { try await mirror.run() }
+    defer { running.cancel() }
+    try await eventually { mirror.resumeRevision != nil }
+    #expect(try await contents(destination) == contents(source))
+  }
+
+  @Test("After a timeout, the first copy sends less and repeats no confirmed write, but a revision stays whole")
+  func slowDestination() async throws {
+    let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
+    let value = String(repeating: "x", count: 1000)
+    for number in 0..<100 { try await put(source, "old\(number)", value) }
+    let link = Slow(destination)
+    let hasTimedOut = Atomic(false)
+    let mirror = Mirror(
+      from: source, Data(), to: link, Data(),
+      destinationOutage: Outage { if $0 != nil { hasTimedOut.store(true, ordering: .relaxed) } })
+    let running = Task { try await mirror.run() }
+    defer { running.cancel() }
+    try await eventually { mirror.resumeRevision != nil }
+    let copied = try await destination.range(RangeRequest("old", "ole")).kvs
+    #expect(copied.count == 100 && copied.allSatisfy { $0.version == 1 })
+
+    hasTimedOut.store(false, ordering: .relaxed)
+    _ = try await source.txn(.with { $0.success = (0..<100).map { RequestOp.put("new\($0)", value) } })
+    try await eventually { hasTimedOut.load(ordering: .relaxed) }
+    link.bytesMax.store(.max, ordering: .relaxed)
+    try await eventually { mirror.count == 200 }
+    #expect(try await Set(destination.range(RangeRequest("new", "nex")).kvs.map(\.modRevision)).count == 1)
+  }
+
+  @Test("A key that one revision deletes and puts again survives a retry")
+  func deletedAndPut() async throws {
+    let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
+    try await put(source, "a", "old")
+    let link = Slow(destination)
+    let outage = Outage { _ in link.bytesMax.store(.max, ordering: .relaxed) }
+    let mirror = Mirror(from: source, Data(), to: link, Data(), destinationOutage: outage)
+    let running = Task { try await mirror.run() }
+    defer { running.cancel() }
+    try await eventually { mirror.resumeRevision != nil }
+
+    link.bytesMax.store(0, ordering: .relaxed)
+    let deletion = RequestOp.with { $0.requestDeleteRange.range = KeyRange(from: "a".data) }
+    _ = try await source.txn(.with { $0.success = [deletion, .put("a", "new")] })
+    try await eventually { mirror.count == 3 }
+    #expect(try await contents(destination) == contents(source))
+  }
+
+  @Test("A destination's error names it, and advises its own flags")
+  func destinationError() async throws {
+    let destination = try await RealEtcd.start(.etch)
+    _ = try await etch("--endpoints", destination.clientURL, input: "user add root:secret\nauth enable\n")
+    let errors = try await etch("--nodes", "1", input: "put /a 1\nmake-mirror \(destination.clientURL)\n").errorText
+    #expect(errors.contains("user name is empty") && errors.contains("the destination \(destination.clientURL)"))
+    #expect(errors.contains("--dest-user") && !errors.contains("--user"))
+  }
+
+  @Test("A mirror copies existing keys and every later change to another prefix")
+  func follows() async throws {
+    let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
+    for number in 0..<2500 { try await put(source, "/app/\(number)", "\(number)") }
+    try await put(source, "/other", "not copied")
+    try await put(destination, "/kept", "1")
+    let mirror = Mirror(from: source, "/app/".data, to: destination, "/copy/".data)
+    let running = Task { try await mirror.run() }
+    try await eventually { mirror.count >= 2500 }
+
+    try await put(source, "/app/0", "changed")
+    _ = try await source.deleteRange(DeleteRangeRequest("/app/1"))
+    // Deletes more keys in one revision than fit into one transaction.
+    _ = try await source.deleteRange(DeleteRangeRequest("/app/2", "/app/3"))
+    try await put(source, "/app/new", "1")
+    let expected = Dictionary(
+      uniqueKeysWithValues: try await contents(source).filter { $0.key.hasPrefix("/app/") }.map {
+        ("/copy/" + $0.key.dropFirst(5), $0.value)
+      })
+    try await eventually { try await contents(destination)["/copy/new"] != nil }
+    #expect(try await contents(destination) == expected.merging(["/kept": "1"]) { $1 })
+    running.cancel()
+    await #expect(throws: (any Error).self) { try await running.value }
+  }
+
+  @Test("A mirror can begin at a revision, and keep to the destination's limit of operations")
+  func fromRevision() async throws {
+    let source = try EtcdNode.boot()
+    var configuration = NodeConfiguration.inMemory
+    configuration.maxTxnOps = 2
+    let destination = try EtcdNode.boot(configuration)
+    for number in 0..<5 { try await put(source, "old\(number)", "1") }
+    _ = try await source.txn(
+      .with { $0.success = (0..<5).map { RequestOp.put("new\($0)", "1") } })
+    let mirror = Mirror(from: source, Data(), startingAt: 6, to: destination, Data(), operationsMax: 2)
+    let running = Task { try await mirror.run() }
+    try await eventually { mirror.count >= 6 }
+    #expect(try await contents(destination).keys.sorted() == (0..<5).map { "new\($0)" } + ["old4"])
+    running.cancel()
+    _ = await running.result
+  }
+
+  @Test("Values that are too large for one transaction are copied in several")
+  func largeValues() async throws {
+    let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
+    let value = String(repeating: "x", count: 400_000)
+    for number in 0..<8 { try await put(source, "k\(number)", value) }
+    let mirror = Mirror(from: source, Data(), to: destination, "m/".data)
+    let running = Task { try await mirror.run() }
+    try await eventually { mirror.count >= 8 }
+    #expect(try await contents(destination).keys.sorted() == (0..<8).map { "m/k\($0)" })
+    running.cancel()
+    _ = await running.result
+  }
+}

@@ -1,0 +1,20 @@
+import TestSupport
+import Testing
+
+@Suite("connect", .timeLimit(.minutes(5)))
+struct ConnectTests {
+  @Test("connect takes a user, and asks for the password")
+  func connectAsUser() async throws {
+    let etcd = try await RealEtcd.start(.etch, .init(arguments: ["--bcrypt-cost", "4"]))
+    let setup = "user add root:secret\nrole add root\nuser grant-role root root\nauth enable"
+    _ = try await Program.run(Program.etch, ["--endpoints", etcd.clientURL], input: Array(setup.utf8))
+    let terminal = try PseudoTerminal.plainPrompt()
+    for (line, answer) in [
+      ("connect \(etcd.clientURL) --user root", "Password for root: "), ("secret", "connected to root@"),
+      ("put a 1", "OK"),
+    ] {
+      terminal.type(line + "\r")
+      try terminal.wait(for: answer, seconds: 60)
+    }
+  }
+}

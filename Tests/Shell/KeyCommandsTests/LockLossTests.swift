@@ -1,0 +1,114 @@
+import EtcdAPI
+import EtcdClient
+import EtcdServer
+import Keyspace
+import SwiftProtobuf
+import TestSupport
+import Testing
+
+@testable import KeyCommands
+@testable import ShellCore
+@testable import ShellTestSupport
+
+@Suite("A lock or lease that is lost", .timeLimit(.minutes(5)))
+struct LockLossTests {
+  /// Grants leases, and then never answers.
+  private struct Frozen: EtcdWrapper {
+    let base: any Etcd
+
+    func call<Request: Message, Response: Message>(
+      _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+    ) async throws(EtcdError) -> Response {
+      if request is LeaseGrantRequest { return try await base.call(rpc, request, at: endpoint) }
+      throw await silence()
+    }
+
+    func leaseKeepAlive(_ request: LeaseKeepAliveRequest) async throws(EtcdError) -> LeaseKeepAliveResponse {
+      throw await silence()
+    }
+
+    private func silence() async -> EtcdError {
+      try? await Task.sleep(for: .seconds(3600))
+      return .cancelled
+    }
+  }
+
+  @Test("The loss waits neither for the answer to a renewal nor for that to the revocation")
+  func silentServer() async throws {
+    let node = try EtcdNode.boot()
+    let lease = try await KeptLease(Frozen(base: node), timeToLive: 2)
+    try await lease.waitForLoss()
+    await lease.revoke()
+    await node.close()
+  }
+
+  @Test("The prompt says so, and stops the lock's program")
+  func program() async throws {
+    let (etcd, home) = (try await RealEtcd.start(.etch), TemporaryFolder())
+    let terminal = try PseudoTerminal.prompt(["--endpoints", etcd.clientURL], home: home)
+    // On a slow machine, a lock may be lost before its program has started.
+    try await eventually {
+      terminal.type("lock /q --ttl 3 -- sh -c 'echo runs $((20 + 3)); exec sleep 3600'\r")
+      return (try? terminal.wait(for: "runs 23", seconds: 20)) != nil
+    }
+    etcd.freeze()
+    try terminal.wait(for: "stopping sh, because the lock was lost", seconds: 120)
+    try terminal.wait(for: "the lock was lost while sh was running", seconds: 120)
+  }
+
+  @Test(
+    "A lock is lost with its key, long before its lease would end",
+    arguments: ["lock /l --ttl 600 sleep 600", "lock /l --ttl 600 &\nsleep 600", "elect /l me --ttl 600 &\nsleep 600"])
+  func deletedKey(script: String) async throws {
+    let etcd = try EtcdNode.boot()
+    let captured = CapturedSession(etcd)
+    let running = captured.start(script)
+    try await eventually { try await etcd.range(RangeRequest("/l/", "/l0")).count == 1 }
+    // A background job first reads its key.
+    if script.contains("&") { try await eventually { captured.sink.errors.contains("[1]") } }
+    _ = try await etcd.deleteRange(DeleteRangeRequest("/l/", "/l0"))
+    #expect(await running.cancellableValue == 1)
+    #expect(captured.sink.errors.contains("session expired"))
+  }
+
+  @Test("A waiting lock names the holder, and fails once its own lease is gone")
+  func waiter() async throws {
+    let etcd = try EtcdNode.boot()
+    _ = try await etcd.leaseGrant(.with { ($0.id, $0.ttl) = (0xabc, 600) })
+    _ = try await etcd.put(PutRequest("/l/abc", lease: 0xabc))
+    let captured = CapturedSession(etcd)
+    let running = captured.start("lock /l --ttl 9 true")
+    try await eventually { captured.sink.errors == "waiting for /l, which is held by /l/abc\n" }
+    for lease in try await etcd.leaseLeases(.init()).leases where lease.id != 0xabc {
+      _ = try await etcd.leaseRevoke(.with { $0.id = lease.id })
+    }
+    #expect(await running.cancellableValue == 1)
+    #expect(captured.sink.errors.contains("mutex: session is expired"))
+  }
+
+  @Test(
+    "A script fails if it loses a lease, unless it may have revoked the lease itself",
+    arguments: [
+      (before: "", revokes: false, flag: "off", status: Int32(1)), ("", true, "all", 0), ("!true", false, "on", 0),
+      ("!true", false, "all", 128),
+    ])
+  func lostLease(before: String, revokes: Bool, flag: String, status: Int32) async throws {
+    let etcd = try EtcdNode.boot()
+    _ = try await etcd.leaseGrant(.with { ($0.id, $0.ttl) = (7, 6) })
+    let captured = CapturedSession(etcd)
+    let script = """
+      :set warnings-as-errors \(flag)
+      \(before)
+      lease keep-alive 7 &
+      \(revokes ? "lease revoke 7" : "")
+      await /done --rev 1
+      """
+    let running = captured.start(script)
+    try await eventually { captured.sink.errors.contains("[1] keeping") }
+    if !revokes { _ = try await etcd.leaseRevoke(.with { $0.id = 7 }) }
+    try await eventually { captured.sink.errors.contains("[1] ended") && captured.session.jobs.all.isEmpty }
+    _ = try await etcd.put(PutRequest("/done", "1"))
+    #expect(await running.cancellableValue == status, "\(captured.sink.errors)")
+    #expect(captured.sink.errors.contains("has expired or was revoked") != revokes)
+  }
+}

@@ -1,0 +1,84 @@
+import EtcdAPI
+import EtcdClient
+import EtcdServer
+import Foundation
+import TestSupport
+import Testing
+
+@testable import ClusterCommands
+@testable import ShellLanguage
+@testable import ShellTestSupport
+
+@Suite("watch", .timeLimit(.minutes(5)))
+struct WatchTests {
+  @Test("A watch in a pipe reports an outage and a wipe at once, and continues on the new history")
+  func watchAtPrompt() async throws {
+    let server = try await RealEtcd.start(.etch)
+    let terminal = try PseudoTerminal.prompt(["--endpoints", server.clientURL], environment: ["NO_COLOR": "1"])
+    _ = try terminal.run("put /app/a 1; put /app/b 2")
+    terminal.type("watch /app/ | grep port\r")
+    try terminal.wait(for: "press Ctrl-C to stop")
+    server.kill()
+    try terminal.wait(for: "not receiving changes, retrying")
+    try FileManager.default.removeItem(atPath: server.dataDirectory)
+    try await server.restart()
+    try terminal.wait(for: "history went back (wiped or restored)")
+    _ = try await RemoteEtcd(.init(endpoints: [server.clientURL])).put(PutRequest("/app/port", "80\n81"))
+    try terminal.wait(for: #"PUT /app/port@2 = $'80\n81'"#)
+  }
+
+  @Test("A watch logs in again after a wipe, because its old token would make the new cluster wait")
+  func login() async throws {
+    let server = try await RealEtcd.start(.etch)
+    func fill(_ count: Int) async throws {
+      let lines = String(repeating: "put /x 1\n", count: count) + "user add root:secret\nauth enable\n"
+      #expect(try await etch("--endpoints", server.clientURL, input: lines).status == 0)
+    }
+    try await fill(50)
+    let terminal = try PseudoTerminal.prompt(["--endpoints", server.clientURL, "--user", "root:secret"])
+    _ = try terminal.run("watch /a &")
+    try await server.wipe()
+    try await fill(0)
+    try terminal.wait(for: "continuing on the new history")
+    #expect(try terminal.run("put /a 1").contains("OK"))
+  }
+
+  @Test("A background watch replaces or extends a file", arguments: [(">", ""), (">>", "old\n")])
+  func file(sign: String, kept: String) async throws {
+    let folder = TemporaryFolder()
+    let path = try folder.write("old\n", to: "my log")
+    let captured = CapturedSession(try EtcdNode.boot())
+    #expect(await captured.start("watch /a \(sign) '\(path)' &\nput /a 1").value == 0, "\(captured.sink.errors)")
+    #expect(try folder.read("my log") == kept + "PUT\n/a\n1\n")
+    #expect(captured.sink.output == "OK\n")
+  }
+
+  #if os(Linux)
+    @Test("A background watch whose file is full fails its script")
+    func fullFile() async throws {
+      let captured = CapturedSession(try EtcdNode.boot())
+      #expect(await captured.start("watch /a > /dev/full &\nput /a 1").value == ExitStatus.io)
+      #expect(captured.sink.errors.contains("cannot write to /dev/full"))
+    }
+  #endif
+
+  @Test("Events from before a watch have no time, and a change of lease is shown")
+  func events() async throws {
+    let etcd = try EtcdNode.boot()
+    _ = try await etcd.leaseGrant(.with { ($0.id, $0.ttl) = (7, 600) })
+    for key in ["/a", "/b"] { _ = try await etcd.put(PutRequest(key, lease: 7)) }
+    let captured = CapturedSession(etcd, isTerminal: true)
+    #expect(await captured.start("watch / --prefix --rev 3 &\nput /a '' > /dev/null\ndel /b > /dev/null").value == 0)
+    let lines = captured.sink.output.replacing(/\d\d:\d\d:\d\d/, with: "TIME").split(separator: "\n")
+    #expect(
+      lines == [
+        "[1] replayed PUT /b@3 = ''", "[1] TIME PUT /a@4  lease removed  value unchanged",
+        "[1] TIME DELETE /b@5  had lease 0000000000000007",
+      ])
+  }
+
+  @Test("A second key that sorts before the first is explained")
+  func emptyRange() async throws {
+    #expect(try await Aftermath("watch get /k").errors.contains("use `watch KEY`"))
+  }
+}

@@ -1,0 +1,30 @@
+import TestSupport
+import Testing
+
+@Suite("A temporary copy is not mistaken for the cluster", .timeLimit(.minutes(3)))
+struct BackupSourceTests {
+  private let folder = TemporaryFolder()
+  private var flags: [String] { ["--from-snapshot", folder.file("backup.db")] }
+
+  init() async throws {
+    let saved = try await Program.run(
+      Program.etch, ["-c", "put a 1", "-c", "snapshot save \(folder.file("backup.db"))"])
+    try #require(saved.status == 0, "\(saved)")
+  }
+
+  @Test(
+    "A verdict and a write say what they apply to", arguments: [["status"], ["cluster-health"], ["put", "a", "2"]])
+  func singleCommand(words: [String]) async throws {
+    let output = try await Program.run(Program.etch, flags + words)
+    #expect(output.status == 0 && output.errorText.contains("temporary copy"), "\(output)")
+  }
+
+  @Test("So does a write at the prompt")
+  func prompt() throws {
+    let terminal = try PseudoTerminal.run(
+      Program.etch, arguments: flags, environment: ["HOME": folder.path, "NO_COLOR": "1"], columns: 200, rows: 24)
+    try terminal.wait(for: "> ", seconds: 120)
+    terminal.type("put a 2\r")
+    try terminal.wait(for: "only this temporary copy was changed", seconds: 120)
+  }
+}

@@ -1,0 +1,107 @@
+import Foundation
+import TestSupport
+import Testing
+
+@testable import ShellHelp
+@testable import ShellTestSupport
+
+@Suite("The five-node tutorial on the embedded cluster", .timeLimit(.minutes(20)))
+struct EmbeddedTutorialTests {
+  private static let nodes = ["node-1", "node-b", "node-c", "node-d", "node-e"]
+  private static let allPairs = nodes.flatMap { first in nodes.filter { $0 > first }.map { "\(first) \($0)" } }
+  private static let pairs = Array(allPairs.prefix(TestTier.current == .release ? allPairs.count : 1))
+  private let folder = TemporaryFolder()
+
+  @Test("can be typed at the first prompt, where a lease, a lock and a watch outlast it", arguments: pairs)
+  func typed(killing pair: String) async throws {
+    let killed = pair.replacing("node-1", with: "default")
+    var steps: [(line: String, output: [String])] = []
+    for case .code("etch-session", let lines) in ManualDocument.named("getting-started.md").blocks {
+      for line in lines.map({ $0.replacing("default node-b", with: killed) }) {
+        if line.hasPrefix("> ") {
+          steps.append((String(line.dropFirst(2)), []))
+        } else {
+          steps[steps.count - 1].output.append(line)
+        }
+      }
+    }
+    try #require(steps.count > 20)
+    let terminal = try PseudoTerminal.run(Program.etch, environment: ["NO_COLOR": "1"], columns: 200)
+    try terminal.wait(for: "etch:memory>")
+    let preparation = [
+      "watch '' --prefix &", "let lease = lease grant 1200", "put leased 1 --lease $lease", "lock door --ttl 1200 &",
+    ]
+    for line in preparation { try #require(try !terminal.run(line).contains("Error"), "\(terminal.screen.text)") }
+    for (line, expected) in steps {
+      func isAsShown() throws -> Bool {
+        let output = try terminal.run(line)
+        return expected.isEmpty ? !output.contains("Error") : expected.allSatisfy { output.contains($0 + "\r\n") }
+      }
+      if line == "cluster-health" {
+        // The test types faster than an election ends.
+        try await eventually { try isAsShown() }
+      } else {
+        try #require(try isAsShown(), "\(terminal.screen.text)")
+      }
+    }
+
+    #expect(try terminal.run("jobs").contains("holding"), "\(terminal.screen.text)")
+    #expect(try !terminal.run("lease revoke $lease --yes").contains("Error"), "\(terminal.screen.text)")
+    // The holder learns of this deletion only from its own watch, which it opened before the node grew.
+    terminal.type("del door/ --prefix --yes\r")
+    try terminal.wait(for: "was deleted, or its lease was revoked")
+    _ = try terminal.run("put last 1")
+    try await eventually { terminal.output.contains("PUT last@") }
+    let events = terminal.output.matches(of: /\[1\] \S+ (PUT|DELETE) ([a-z]+)\S*@(\d+)/).map {
+      "\($0.1) \($0.2) \($0.3)"
+    }
+    #expect(
+      events == [
+        "PUT leased 2", "PUT door 3", "PUT one 4", "PUT two 5", "DELETE leased 6", "DELETE door 7", "PUT last 8",
+      ])
+  }
+
+  @Test("runs as a piped command file, without warnings", arguments: pairs)
+  func piped(killing pair: String) async throws {
+    let script = try String(contentsOfFile: Repository.file("Sources/etch/etch.docc/five-nodes.etch"), encoding: .utf8)
+    try folder.write(script.replacing(Self.allPairs[0], with: pair), to: "tutorial.etch")
+    let output = try await folder.bash(
+      #"cat tutorial.etch | "$ETCH" --nodes 1 --data-dir d --warnings-as-errors"#, timeout: .seconds(600))
+    #expect(output.status == 0 && output.text.hasSuffix("cluster is healthy\n"), "\(output)")
+    let hashes = output.text.matches(of: /node-.,? +up\b.*\b3,? +(\w+)\n/).map(\.1)
+    #expect(hashes.count == 5 && Set(hashes).count == 1, "\(output)")
+  }
+
+  @Test("prints the name of a member that has not published it yet")
+  func unpublishedName() async throws {
+    let output = try await folder.bash(
+      #""$ETCH" --nodes 3 -c 'member add b http://b:2380 --learner' -c 'member add c http://c:2380'"#)
+    let setting = try #require(output.text.matches(of: /ETCD_INITIAL_CLUSTER=(.*)/).last?.1, "\(output)")
+    #expect(setting.contains("b=http://b:2380") && setting.contains("c=http://c:2380"), "\(output)")
+  }
+
+  @Test("can be paused before a new member starts")
+  func paused() async throws {
+    let output = try await folder.bash(
+      #"""
+      "$ETCH" --nodes 1 --data-dir d -c 'set one uno' -c 'member add node-b http://10.10.10.12:2380' >/dev/null 2>&1
+      "$ETCH" --nodes 1 --data-dir d --keep-going -c "lab start ''" -c 'lab start all' -c 'get one'
+      "$ETCH" --nodes 1 --data-dir d get one
+      """#)
+    #expect(output.text == "node-b started\none\nuno\none\nuno\n", "\(output)")
+    #expect(output.errorText.contains("the name of the node is empty"), "\(output)")
+  }
+
+  @Test("is what a standalone node's refusals lead to", arguments: ["member add b http://b:2380", "lab start b"])
+  func refusal(line: String) async throws {
+    let output = try await folder.bash(#""$ETCH" --data-dir d \#(line)"#)
+    #expect(output.status != 0 && output.errorText.contains("--nodes 1"), "\(output)")
+  }
+
+  @Test("forgives a mistyped or running node in lab start")
+  func slips() async throws {
+    let output = try await folder.bash(
+      #""$ETCH" --nodes 3 --keep-going -c 'lab kill node-2' -c 'lab start node2' -c 'lab start node-1 node-2'"#)
+    #expect(output.text.hasSuffix("node-2 started\n") && output.errorText.contains("did you mean node-2?"), "\(output)")
+  }
+}
