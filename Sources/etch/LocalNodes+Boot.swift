@@ -17,7 +17,7 @@ extension LocalNodes {
     guard let members = try? SnapshotMembers(ofFile: restore.snapshot) else { return false }
     return members.areRecreated(by: restore)
   } directoryWithNewerWAL: { file in
-    Backup.directoryWithNewerWAL(than: PosixDisk.withoutLinks(file))
+    Backup.directoryWithNewerWAL(than: PosixDisk.resolvingSymlinks(file))
   } members: { snapshot in
     let list = try SnapshotMembers(ofFile: snapshot)
     return (list.members, list.isOutdated)

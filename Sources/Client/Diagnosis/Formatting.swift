@@ -15,7 +15,7 @@ func durationText(_ seconds: Double) -> String {
 }
 
 /// Drops the fractional part of a metric for display.
-func whole(_ value: Double) -> Int64 { Int64(figure: value) }
+func whole(_ value: Double) -> Int64 { Int64(saturating: value) }
 
 /// `a, b, c`
 func list(_ items: [String]) -> String { items.joined(separator: ", ") }

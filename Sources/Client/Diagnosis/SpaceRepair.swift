@@ -107,7 +107,7 @@ package struct SpaceRepair: Sendable {
   }
 
   /// The remedy for a database that is still full after all steps. It blames the keys only if they were measured.
-  package static func remedyAfterwards(_ observation: Observation) -> String {
+  package static func remedyIfStillFull(_ observation: Observation) -> String {
     if let remedy = quotaRemedy(observation) { return remedy }
     if let contents = observation.contents, let quota = observation.fullest?.quota, contents.bytes > quota / 2 {
       return keysRemedy(contents)

@@ -73,7 +73,7 @@ final class Connector: Sendable {
   /// The endpoints that may be used now.
   var endpoints: [Endpoint] { given + (failoverEndpoints?.endpoints ?? []) }
 
-  var hasOthers: Bool { given.count > 1 || failoverEndpoints?.endpoints.isEmpty == false }
+  var canFailOver: Bool { given.count > 1 || failoverEndpoints?.endpoints.isEmpty == false }
 
   /// The endpoint of the current connection, or of the last one.
   var lastEndpoint: Endpoint? { state.withLock { $0.lastEndpoint } }
@@ -113,7 +113,7 @@ final class Connector: Sendable {
   ///
   /// - Parameter isDead: true if the connection is unusable, so that it is closed even if there is no other endpoint.
   func leave(_ live: Live, isDead: Bool = false) {
-    guard hasOthers || isDead else { return }
+    guard canFailOver || isDead else { return }
     let endpoints = endpoints
     state.withLock { state in
       state.add(endpoints)

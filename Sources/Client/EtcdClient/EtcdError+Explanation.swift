@@ -91,8 +91,8 @@ extension EtcdError {
   /// There was no response within the command's time limit.
   static func unanswered(_ facts: CallFacts) -> EtcdError {
     EtcdError(
-      .deadlineExceeded, "no answer from \(facts.endpoint) within \(facts.commandTimeout.inSeconds)",
-      plainly: "no response from \(facts.endpoint) within \(facts.commandTimeout.inSeconds)",
+      .deadlineExceeded, "no answer from \(facts.endpoint) within \(facts.commandTimeout.secondsText)",
+      plainly: "no response from \(facts.endpoint) within \(facts.commandTimeout.secondsText)",
       remedy: facts.withWriteWarning("allow more time with --command-timeout"))
   }
 
@@ -253,7 +253,7 @@ extension CallFacts {
 
 extension Duration {
   /// The duration as text, such as `5s` or `0.25s`.
-  var inSeconds: String {
+  var secondsText: String {
     let milliseconds = Int64(self / .milliseconds(1))
     let (seconds, rest) = milliseconds.quotientAndRemainder(dividingBy: 1000)
     guard rest != 0 else { return "\(seconds)s" }

@@ -50,7 +50,7 @@ extension RemoteEtcd {
     if let pinned, memberDialer.needsMemberList(for: pinned.given[0]) { _ = try await memberList(MemberListRequest()) }
     let connector = pinned ?? self.connector
     try await awaitStartup(of: connector)
-    let canFailOver = connector.hasOthers
+    let canFailOver = connector.canFailOver
     let requiresLeader = canFailOver && needsLeader()
     let timeout = commandTimeout
     let callStart = ContinuousClock.now

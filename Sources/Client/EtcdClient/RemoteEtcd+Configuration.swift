@@ -18,7 +18,7 @@ extension RemoteEtcd {
     public var tls: TLS?
     public var user: User?
     /// Called once if the server has authentication disabled and so ignores the user. Called on any thread.
-    public var userIsIgnored: @Sendable () -> Void = {}
+    public var onAuthDisabled: @Sendable () -> Void = {}
     /// A token to send instead of one that the server gives a user (`--auth-jwt-token`).
     public var token: String?
     /// Called on any thread for every attempt of a call once it has ended, and for a stream once it is open.

@@ -67,7 +67,7 @@ extension RemoteEtcd: LeaseRenewalSource {
   /// Opens the stream early, in case the server starts to shut down before the first renewal. Failures are ignored.
   private func openStreamInAdvance() async {
     guard openRenewalStream == nil, let live = connector.live, let login = authenticator.metadata else { return }
-    let metadata = login.fields + (connector.hasOthers ? Self.requireLeaderMetadata : [])
+    let metadata = login.fields + (connector.canFailOver ? Self.requireLeaderMetadata : [])
     guard let stream = try? await RenewalStream(over: live, metadata, on: dialer.loop) else { return }
     await saveForReuseOrClose(stream)
   }

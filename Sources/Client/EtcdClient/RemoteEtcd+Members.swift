@@ -15,7 +15,7 @@ extension RemoteEtcd {
     configuration.endpoints = urls
     configuration.roster = nil
     configuration.waitObserver = nil
-    configuration.userIsIgnored = {}
+    configuration.onAuthDisabled = {}
     return try RemoteEtcd(configuration, sharing: memberDialer)
   }
 }

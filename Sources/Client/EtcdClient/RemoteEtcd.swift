@@ -62,8 +62,8 @@ public final class RemoteEtcd: Etcd {
     self.memberDialer = memberDialer
     self.connector = connector
     authenticator = Authenticator(
-      configuration.user, token: configuration.token, onAuthDisabled: configuration.userIsIgnored,
-      requiresLeader: { connector.hasOthers })
+      configuration.user, token: configuration.token, onAuthDisabled: configuration.onAuthDisabled,
+      requiresLeader: { connector.canFailOver })
   }
 
   deinit { closeAll() }

@@ -13,7 +13,7 @@ extension ResumingWatch: RemoteWatch {
   private static let stalled = EtcdError(.unavailable, "the server does not respond, or is behind its cluster")
 
   var nextRevision: Int64 { state.withLock { $0.position.nextRevisionIfQuiet } }
-  var lastLateRevision: Int64 { state.withLock { $0.lastLateRevision } }
+  var lastBacklogRevision: Int64 { state.withLock { $0.lastBacklogRevision } }
   var confirmsProgress: Bool { state.withLock { $0.supportsProgressRequests } }
 
   /// Waits for a stream's first response. The timeout is extended while other data saturates the connection.
@@ -96,7 +96,7 @@ extension ResumingWatch: RemoteWatch {
     let stream: GRPCStream? = state.withLock { state in
       guard state.isEstablished, state.supportsProgressRequests, state.position.request.startRevision <= revision
       else { return nil }
-      return state.position.willAskInternally() ? state.stream : nil
+      return state.position.beginInternalProgressRequest() ? state.stream : nil
     }
     try? await stream?.send(Self.progressRequest)
   }
@@ -178,11 +178,11 @@ extension ResumingWatch: RemoteWatch {
       }
       // Retry if a backlog of events delayed the read. Flow control soon pauses them, as nothing consumes them yet.
       if error.code == .deadlineExceeded, await isConnectionBusy() { return try await verify(stream, created: created) }
-      let isInDoubt = error.isUnavailableOrTimeout || state.withLock { $0.mark.isAhead(of: created.header) }
+      let isInDoubt = error.isUnavailableOrTimeout || state.withLock { $0.mark.suggestsLostHistory(in: created.header) }
       if isInDoubt { return abandon(stream, because: error) }
     }
     let isEstablished = state.withLock { state in
-      state.lastLateRevision = created.header.revision
+      state.lastBacklogRevision = created.header.revision
       state.isEstablished = state.stream === stream
       return state.isEstablished
     }

@@ -37,7 +37,7 @@ final class ResumingWatch: Sendable {
     var hasNewEvents = false
     var isReaderWaiting = false
     var suspension = SuspensionDetector()
-    var lastLateRevision: Int64 = 0  // Events up to this revision are a backlog, not live changes.
+    var lastBacklogRevision: Int64 = 0  // Events up to this revision are a backlog, not live changes.
     var isOver = false
   }
 
@@ -80,7 +80,7 @@ final class ResumingWatch: Sendable {
         watch.state.withLock { state in
           state.pending = response
           state.isEstablished = true
-          state.lastLateRevision = response.header.revision
+          state.lastBacklogRevision = response.header.revision
         }
         watch.startPolling()
         watch.takeSample()
@@ -125,7 +125,7 @@ final class ResumingWatch: Sendable {
           state.isReaderWaiting = false
           guard let last = response.events.last else { return }
           state.hasNewEvents = true
-          if state.suspension.isReadingBacklog() { state.lastLateRevision = last.kv.modRevision }
+          if state.suspension.isReadingBacklog() { state.lastBacklogRevision = last.kv.modRevision }
         }
         return response
       case .last(let response):
@@ -163,7 +163,7 @@ final class ResumingWatch: Sendable {
     let stream: GRPCStream? = state.withLock { state in
       // Without a suitable stream, defer the request until the watch is created at a server that supports it.
       state.wantsProgress = state.stream == nil || !state.supportsProgressRequests
-      state.position.willAskForCaller()
+      state.position.beginCallerProgressRequest()
       return state.wantsProgress ? nil : state.stream
     }
     guard let stream else { return }

@@ -49,7 +49,7 @@ final class TLSSetup: Sendable {
   /// Why a server that trusts the same CAs as this client would refuse its certificate; nil if it wouldn't.
   var refusalOfOwnCertificate: CertificateRefusal? {
     guard let contents = state.withLock({ $0.contents }) else { return nil }
-    let trusted = contents.authorities ?? TrustedCAs(systemOr: "--cacert")
+    let trusted = contents.authorities ?? TrustedCAs(systemCAsSuggesting: "--cacert")
     let chainAsDER = contents.ownChain.compactMap { try? $0.toDERBytes() }
     do {
       try CertificateVerifier(of: "the client", for: .clientAuth, trusting: trusted).verify(chainAsDER)

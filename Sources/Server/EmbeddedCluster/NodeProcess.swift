@@ -77,7 +77,7 @@ final class NodeProcess: Sendable {
   /// Stops the node gracefully.
   func stop(othersKeepRunning: Bool = true) async {
     await ports?.close(.seconds(1))
-    if othersKeepRunning { await node.close() } else { await node.closeWithOthers() }
+    if othersKeepRunning { await node.close() } else { await node.closeWithCluster() }
     end(.gone("\(name) was stopped"))
   }
 

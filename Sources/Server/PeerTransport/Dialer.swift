@@ -17,7 +17,7 @@ struct Dialer {
   /// The TLS context for a member without peer certificates. Static, so that the system's CAs are read only once.
   private static let defaultContext = Result { try NIOSSLContext(configuration: .client()) }
   private static let systemVerifier = CertificateVerifier(
-    of: "the peer", for: .serverAuth, trusting: TrustedCAs(systemOr: "--peer-trusted-ca-file"))
+    of: "the peer", for: .serverAuth, trusting: TrustedCAs(systemCAsSuggesting: "--peer-trusted-ca-file"))
 
   /// - Parameter then: called once, on the event loop.
   func connect(to url: EtcdURL, then: @escaping (Result<HTTPConnection, PeerFailure>) -> Void) {

@@ -57,7 +57,7 @@ final class ReceivedFile: Sendable {
     var snapshot = try SnapshotMessage(head, file)
     syncing.wait()
     // The node can adopt the file only if it holds exactly the decoded state.
-    if snapshot.isFileExact { snapshot.syncedFile = syncedEntry.withLock { $0 } }
+    if snapshot.isFileReusable { snapshot.syncedFile = syncedEntry.withLock { $0 } }
     return snapshot
   }
 

@@ -39,7 +39,7 @@ public struct ClientPorts: Sendable {
     ProcessMetrics.register(in: node.metrics.registry)
     FeatureGates.register(settings.values, in: node.metrics.registry)
     let services = ServiceRouter(
-      node, certificatesNameUsers: settings.clients.requiresCertificate,
+      node, usesClientCertAuth: settings.clients.requiresCertificate,
       slowCalls: SlowCallLog(logger, limit: settings.slowCallDuration))
     var calls: any CallRouter = AdmissionRouter(
       MetricsRouter(services, metrics: node.metrics.registry, measuresTime: settings.metrics == "extensive"), node: node

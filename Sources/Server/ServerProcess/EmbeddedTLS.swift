@@ -47,8 +47,10 @@ struct EmbeddedTLS: Sendable {
   private mutating func chooseClientSettings(_ tls: TLSSettings, _ values: FlagValues, _ hosts: [String]) {
     let chain = Self.certificates(in: tls.certificateFile)
     guard let serverCertificate = chain.first else { return }
-    if !serverCertificate.names(loopbackHost), serverCertificate.names("localhost") { loopbackHost = "localhost" }
-    if !(hosts + [loopbackHost]).contains(where: serverCertificate.names) {
+    if !serverCertificate.matches(host: loopbackHost), serverCertificate.matches(host: "localhost") {
+      loopbackHost = "localhost"
+    }
+    if !(hosts + [loopbackHost]).contains(where: serverCertificate.matches(host:)) {
       warnings.append("clients will refuse \(tls.certificateFile), which is valid for neither 127.0.0.1 nor localhost")
     }
     let authorities = tls.trustedCAFile.map(Self.certificates) ?? []
@@ -80,7 +82,7 @@ struct EmbeddedTLS: Sendable {
       }
     }
     // Make the paths absolute, because a client may change its working directory.
-    clientFiles = clientFiles.mapValues { $0.hasPrefix("/") ? $0 : "\(PosixDisk.withoutLinks("."))/\($0)" }
+    clientFiles = clientFiles.mapValues { $0.hasPrefix("/") ? $0 : "\(PosixDisk.resolvingSymlinks("."))/\($0)" }
   }
 
   /// The certificates in a PEM file. Empty if the file is unusable; that error is reported when the ports open.

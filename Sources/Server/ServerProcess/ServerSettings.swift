@@ -77,7 +77,7 @@ struct ServerSettings: Sendable {
     if log.logger != "zap", log.logger != "capnslog" {
       throw .refusal("unknown logger option \(GoValue.quoted(log.logger))", remedy: "omit --logger")
     }
-    http.certificatesNameUsers = clients.requiresCertificate
+    http.usesClientCertAuth = clients.requiresCertificate
     // As in etcd, if either keepalive setting is 0, both keep their defaults.
     if limits.keepAliveInterval <= .zero || limits.keepAliveTimeout <= .zero {
       limits.keepAliveInterval = Self.standard.limits.keepAliveInterval

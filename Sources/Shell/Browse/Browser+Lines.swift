@@ -210,12 +210,12 @@ extension Browser {
 
   private func difference(_ past: PastValues) -> [ScreenLine] {
     var lines = [ScreenLine(Quoting.name(past.key).shortened(to: sideWidth), TerminalStyle.key), ""]
-    for line in past.summary { lines += ScreenLine(line, TerminalStyle.heading).cut(to: sideWidth) }
+    for line in past.summary { lines += ScreenLine(line, TerminalStyle.heading).hardWrapped(to: sideWidth) }
     if !past.summary.isEmpty { lines.append("") }
     for line in past.difference ?? [] {
       func add(_ sign: String, _ text: Data, _ style: String = "") {
         let lineText = sign + Quoting.pastable(text, keepsLines: true).replacing("\t", with: "    ")
-        lines += ScreenLine(lineText, style).cut(to: sideWidth)
+        lines += ScreenLine(lineText, style).hardWrapped(to: sideWidth)
       }
       switch line {
       case .removed(let text): add("-", text, Style.bad)

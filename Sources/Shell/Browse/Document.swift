@@ -26,7 +26,7 @@ struct Document: Sendable, Equatable {
     text = (source.isHex ? [] : ColoredValue(value).lines).flatMap { pieces in
       var line = ScreenLine()
       for (text, style) in pieces { line.add(String(text.replacing("\t", with: "    ")), style) }
-      return line.cut(to: source.columns)
+      return line.hardWrapped(to: source.columns)
     }
   }
 

@@ -19,7 +19,7 @@ extension String {
     let text = shortened(to: (columns - 1) * count)
     let wordWrapped = wrapped(text, at: columns)
     let fits = wordWrapped.count <= count && wordWrapped.allSatisfy { $0.columnCount <= columns }
-    return fits ? wordWrapped : ScreenLine(text).cut(to: columns).map(\.text)
+    return fits ? wordWrapped : ScreenLine(text).hardWrapped(to: columns).map(\.text)
   }
 
   /// Elides enough of the prefix that the name shares with a neighbour to show where they differ. The result may still

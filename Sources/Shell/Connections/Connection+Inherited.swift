@@ -19,7 +19,7 @@ extension Connection {
   package func makeSocket(endpoints: [String]) throws(ShellError) -> PrivateSocket? {
     // Use absolute paths, since the child may change directory. Keep symlinks, which are used to rotate certificates.
     func absolute(_ path: String) -> String {
-      path.isEmpty || path.hasPrefix("/") ? path : "\(PosixDisk.withoutLinks("."))/\(path)"
+      path.isEmpty || path.hasPrefix("/") ? path : "\(PosixDisk.resolvingSymlinks("."))/\(path)"
     }
     var connection = self
     connection.caFile = caFile.map(absolute)
@@ -49,7 +49,7 @@ extension Connection {
     try apply(inherited)
     // If the child has its own certificate, drop the parent's user, which would override the certificate's user.
     if let certificate = flags.given(GlobalFlags.certificateFile),
-      PosixDisk.withoutLinks(certificate) != certificateFile.map(PosixDisk.withoutLinks)
+      PosixDisk.resolvingSymlinks(certificate) != certificateFile.map(PosixDisk.resolvingSymlinks)
     {
       dropCredentials()
     }

@@ -116,7 +116,8 @@ extension Connection {
   }
 
   /// Probes `members` and the members in this machine's configuration, with a short timeout and without a password.
-  package func serversOfThisMachine(including members: [Member], reportingTo console: Console) async -> [ServerSummary]
+  package func probeConfiguredMembers(including members: [Member], reportingTo console: Console) async
+    -> [ServerSummary]
   {
     var connection = Connection()
     guard let cluster = await clusterOnThisMachine(),

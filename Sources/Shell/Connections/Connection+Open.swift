@@ -79,7 +79,7 @@ extension Connection {
         guard let failure else { return console.writeErrorLine("connected") }
         console.writeErrorLine("waiting: \(failure.message): \(failure.cause ?? "")")
       }
-      configuration.userIsIgnored = { [followsEtcdctl] in
+      configuration.onAuthDisabled = { [followsEtcdctl] in
         console.writeErrorLine(followsEtcdctl ? Self.etcdctlWarning() : Connection.authenticationIsDisabled)
       }
     }

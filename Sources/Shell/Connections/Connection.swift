@@ -120,7 +120,7 @@ package struct Connection: Sendable, Equatable {
   }
 
   /// Returns a copy for an interactive session, which tracks the cluster's members so that it can fail over.
-  package func followingMembers() -> Connection {
+  package func forInteractiveSession() -> Connection {
     var connection = self
     connection.roster = MemberRoster()
     connection.isAtPrompt = true
@@ -154,7 +154,7 @@ package struct Connection: Sendable, Equatable {
   }
 
   /// Returns a copy with only the timeouts and reporting options: no endpoints, certificates or credentials.
-  package func withoutCredentials() -> Connection {
+  package func keepingOnlyTimeoutsAndReporting() -> Connection {
     var connection = Connection()
     connection.dialTimeout = dialTimeout
     connection.isDialTimeoutExplicit = isDialTimeoutExplicit

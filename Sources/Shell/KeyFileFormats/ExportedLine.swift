@@ -47,7 +47,7 @@ struct ExportedLine {
       line.skipNumber(after: ",\"version\":")
     else { return nil }
     if line.skip(",\"lease\":") {
-      guard let id = line.string()?.withBytes({ Numbers.lease(String(decoding: $0, as: UTF8.self)) }) else {
+      guard let id = line.string()?.withBytes({ Numbers.hexID(String(decoding: $0, as: UTF8.self)) }) else {
         return nil
       }
       lease = id

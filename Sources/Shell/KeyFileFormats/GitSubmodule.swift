@@ -4,7 +4,7 @@ import Platform
 enum GitSubmodule {
   /// True if a `.gitmodules` file in one of the directory's ancestors lists the directory.
   static func isDeclared(at directory: String) -> Bool {
-    let components = PosixDisk.withoutLinks(directory).split(separator: "/")
+    let components = PosixDisk.resolvingSymlinks(directory).split(separator: "/")
     return components.indices.contains { depth in
       let file = "/" + (components[..<depth] + [".gitmodules"]).joined(separator: "/")
       return paths(in: file).contains(components[depth...].joined(separator: "/"))

@@ -84,7 +84,7 @@ package struct KeyFileText {
   func takeExportedLines(needsRevisions: Bool, _ take: (ExportedLine) -> Void) -> Bool {
     guard peekedLines.isEmpty else { return false }
     var hasTaken = false
-    input.takeLinesAtHand { bytes in
+    input.takeBufferedLines { bytes in
       guard bytes.count <= KeyFile.valueMax, let line = ExportedLine(bytes, needsRevisions: needsRevisions) else {
         return false
       }

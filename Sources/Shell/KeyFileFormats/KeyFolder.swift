@@ -65,7 +65,7 @@ package struct KeyFolder {
   /// - Parameter followsLinks: true to follow links that stay within the folder, as in a volume of Kubernetes.
   private func listing(followsLinks: Bool) throws -> Listing {
     var listing = Listing()
-    let root = PosixDisk.withoutLinks(path)
+    let root = PosixDisk.resolvingSymlinks(path)
     func add(_ directory: String, within parents: [String]) throws {
       try Task.checkCancellation()
       let entries = try disk.entries(in: "\(path)/\(directory)")
@@ -89,7 +89,7 @@ package struct KeyFolder {
               name, "is a link", plainly: "is a symbolic link",
               remedy: "remove the symbolic link, or export to another directory")
           }
-          realPath = PosixDisk.withoutLinks(realPath)
+          realPath = PosixDisk.resolvingSymlinks(realPath)
           guard stat(realPath, &status) == 0, realPath.utf8.starts(with: "\(root)/".utf8), !parents.contains(realPath)
           else {
             throw refusal(
@@ -115,7 +115,7 @@ package struct KeyFolder {
   // MARK: Reading
 
   /// Reads all files as keys, whose names are prefixed with `directory`.
-  package func keys(in directory: Data, warn: WarningHandler, note: NoteHandler) throws -> KeptKeys {
+  package func keys(in directory: Data, warn: WarningHandler, note: NoteHandler) throws -> InMemoryKeys {
     do {
       let listing = try listing(followsLinks: true)
       if let mark = listing.hidden.first(where: { $0.hasSuffix(Self.unfinishedMark) }) {
@@ -165,7 +165,7 @@ package struct KeyFolder {
         note("files in \(path) end in a blank line, so their values end in a newline: \(withBlankLastLine.listed)")
       }
       let submodules = listing.emptyDirectories.filter { GitSubmodule.isDeclared(at: "\(path)/\($0)") }
-      return KeptKeys(
+      return InMemoryKeys(
         keys, skipped: listing.hidden.map { directory + "\($0)/".utf8 },
         missingSubmodules: submodules.map { directory + $0.utf8 })
     } catch let error as DiskError {

@@ -39,7 +39,7 @@ extension KeyPages {
 }
 
 /// Sorted keys in memory. If a key occurs twice, the last value wins.
-package struct KeptKeys: KeyPages {
+package struct InMemoryKeys: KeyPages {
   private var rest: ArraySlice<KeyValue>
   package let leaseTTLs: [Int64: Int64] = [:]
   package let isAscending = true

@@ -176,7 +176,7 @@ struct KeyRecords {
   private func lease(in record: Document, isDecimal: Bool, _ text: KeyFileText) throws(ShellError) -> Int64 {
     guard let lease = record["lease"], lease.meaning != .null, lease.string != "" else { return 0 }
     let isNumber = isDecimal || lease.meaning != .text
-    guard let id = lease.string.flatMap({ isNumber ? Int64($0) : Numbers.lease($0) }) else {
+    guard let id = lease.string.flatMap({ isNumber ? Int64($0) : Numbers.hexID($0) }) else {
       throw text.flaw("has a lease that is not an ID", plainly: "has an invalid lease ID", line: record.place?.line)
     }
     return id

@@ -63,7 +63,7 @@ extension EditLoop {
     closeMenu()
     startCompletionSearch(in: lineState, mayInsert: true)
     let deadline = ContinuousClock.now + Self.completionTimeout
-    while !isCancelled, !decoder.holdsInterrupt, waitForInput() {
+    while !isCancelled, !decoder.hasPendingInterrupt, waitForInput() {
       guard let result = completionSearch?.pendingResult else { continue }
       guard takeCandidates() else { return closeMenu() }
       if !result.isPartial { return }

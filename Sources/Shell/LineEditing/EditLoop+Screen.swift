@@ -22,7 +22,7 @@ extension EditLoop {
     if content.line.isEmpty, let emptyLineSuggestion {
       suggestion = ([], emptyLineSuggestion)
       content.hint = Cell.cells(plain: emptyLineSuggestion.unicodeScalars, style: configuration.dim)
-    } else if isAtEnd && content.status == nil && !content.line.isEmpty && menu?.selection == nil {
+    } else if isAtEnd && content.statusStart == nil && !content.line.isEmpty && menu?.selection == nil {
       let text = String(String.UnicodeScalarView(content.line))
       if content.line.count == typedLength,  // Suggest only after typing, and not after a deletion.
         let entry = history.entry(
@@ -61,10 +61,10 @@ extension EditLoop {
       if !highlights.isEmpty { content.styles = Highlight.styles(of: content.line, highlights) }
     }
     if let historySearch {
-      content.status = content.line.count
+      content.statusStart = content.line.count
       content.line += "\n\(historySearch.status)".unicodeScalars
     } else if let pendingViSearch {
-      content.status = content.line.count
+      content.statusStart = content.line.count
       content.line += "\n\(pendingViSearch.status)".unicodeScalars
       content.cursor = content.line.count
     }

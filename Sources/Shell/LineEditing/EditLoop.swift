@@ -227,7 +227,7 @@ final class EditLoop {
   // MARK: - Reading
 
   private func readLine() -> Input {
-    do { try history.load() } catch { show(above: history.errorMessage(error)) }
+    do { try history.load() } catch { show(above: history.abandonFile(after: error)) }
     updateScreenSize()
     isBeginningLine = true
     undoStack = UndoStack()
@@ -252,7 +252,7 @@ final class EditLoop {
       let entry = String(String.UnicodeScalarView(entered))
       if !prompt().isQuestion {
         do { try history.enter(entry, isSaved: !configuration.isSecret(entry)) } catch {
-          SystemCalls.write(history.errorMessage(error), to: output)
+          SystemCalls.write(history.abandonFile(after: error), to: output)
         }
       }
       return .line(entry)

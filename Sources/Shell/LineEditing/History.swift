@@ -39,7 +39,7 @@ final class History {
   }
 
   /// Stops using the history file after a failure, and returns the message to show to the user.
-  func errorMessage(_ failure: HistoryFile.Failure) -> String {
+  func abandonFile(after failure: HistoryFile.Failure) -> String {
     file = nil
     return "This session's history is not saved: \(failure.message)\n"
   }

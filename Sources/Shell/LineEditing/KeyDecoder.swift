@@ -54,7 +54,7 @@ struct KeyDecoder {
   mutating func expire() { isExpired = true }
 
   /// Whether Ctrl-C is in the input not yet decoded.
-  var holdsInterrupt: Bool { pasted == nil && bytes[head...].contains(0x03) }
+  var hasPendingInterrupt: Bool { pasted == nil && bytes[head...].contains(0x03) }
 
   /// Drops the first pending Enter and the input after it, but keeps everything from the next Ctrl-C on.
   mutating func dropPendingLineEnd() {

@@ -27,7 +27,7 @@ struct Layout: Equatable {
     /// Shown below the line. Cut to the width of the screen.
     var below: [[Cell]] = []
     /// The position in `line` of the status text during a search. It is shown without the continuation prompt.
-    var status: Int?
+    var statusStart: Int?
   }
 
   init(_ content: Content, columns: Int) {
@@ -56,7 +56,7 @@ struct Layout: Equatable {
 
     func style(_ index: Int) -> Cell.Style {
       let faint: Cell.Style = "2"
-      if let status = content.status, index > status { return faint }
+      if let status = content.statusStart, index > status { return faint }
       return index < content.styles.count ? content.styles[index] : .plain
     }
 
@@ -65,7 +65,7 @@ struct Layout: Equatable {
       if scalar == "\n" {
         if index == content.cursor { placeCursor(before: 1) }
         newRow()
-        if content.status != index { content.continuation.forEach(add) }
+        if content.statusStart != index { content.continuation.forEach(add) }
       } else if scalar == "\t" {
         if index == content.cursor { placeCursor(before: 1) }
         if column == columns { newRow() }

@@ -125,7 +125,7 @@ package struct FlagReader {
       let remedy =
         "--\(name) applies to the whole session, so pass it when you start etch, before any command; see `etch --help`"
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)
-    } else if isScriptFlag, word.isArgument {
+    } else if isScriptFlag, word.isFromCommandLine {
       let remedy =
         "--\(name) applies to scripts, so pass the script with -f, or pass the command with -c; see `etch help scripts`"
       return ShellError("unknown flag: \(shown)", remedy: remedy, at: word)

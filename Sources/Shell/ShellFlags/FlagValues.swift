@@ -155,7 +155,7 @@ package struct FlagValues: Sendable {
       }
       return .duration(value)
     case .lease:
-      guard let value = Numbers.lease(text) else {
+      guard let value = Numbers.hexID(text) else {
         throw .badLease("bad lease ID", word, shown)
       }
       return .integer(value)

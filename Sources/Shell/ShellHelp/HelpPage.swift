@@ -43,7 +43,7 @@ package struct HelpPage {
     let answers = HelpSearch(table: table).answers(for: query)
     // `help snapshot backup` is a search, but `help snapshot svae` is a typo.
     if !family.isEmpty, !answers.contains(where: \.matchesAllWords) {
-      throw CommandTable.notInFamily(first.text, family, first, [words[1]])
+      throw CommandTable.unknownSubcommand(first.text, family, first, [words[1]])
     }
     let relatedFlags = flags.list(matching: SearchText(query))
     if answers.isEmpty, relatedFlags == nil {

@@ -7,7 +7,7 @@ package protocol LineInput: Sendable {
   func nextAnswer(to question: String) async throws -> [UInt8]?
   /// Passes each buffered line to `take`, which is faster than calling `nextLine` repeatedly. If `take` returns false,
   /// stops and leaves that line unread.
-  func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool)
+  func takeBufferedLines(_ take: (UnsafeRawBufferPointer) -> Bool)
   /// True if a person types the next line.
   var isTyped: Bool { get }
   /// The input from which to read answers to questions; nil if the session is not interactive.
@@ -32,7 +32,7 @@ package protocol LineInput: Sendable {
 extension LineInput {
   package func nextAnswer(to question: String) async throws -> [UInt8]? { try await nextLine(prompt: question) }
 
-  package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) {}
+  package func takeBufferedLines(_ take: (UnsafeRawBufferPointer) -> Bool) {}
 
   package var endsWithoutNewline: Bool { false }
 

@@ -29,7 +29,7 @@ package final class OneShotInput: LineInput {
 
   package func nextLine(prompt: String) async throws -> [UInt8]? { try await reader.nextLine(prompt: prompt) }
 
-  package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) { reader.takeLinesAtHand(take) }
+  package func takeBufferedLines(_ take: (UnsafeRawBufferPointer) -> Bool) { reader.takeBufferedLines(take) }
 
   package var endsWithoutNewline: Bool { reader.endsWithoutNewline }
 

@@ -242,7 +242,7 @@ package final class ScriptReader: LineInput {
     }
   }
 
-  package func takeLinesAtHand(_ take: (UnsafeRawBufferPointer) -> Bool) {
+  package func takeBufferedLines(_ take: (UnsafeRawBufferPointer) -> Bool) {
     let (input, first) = state.withLock { ($0.input, $0.position) }
     var position = first
     var count = 0

@@ -16,7 +16,7 @@ struct JSONFiller {
       throw .badArguments("$\(name) cannot be inserted into JSON because its value is not valid UTF-8", at: word)
     }
     if nesting.isInString { return value.flatMap(Self.escaped) }
-    guard (try? JSONScanner.only(value[...])) != nil else {
+    guard (try? JSONScanner.singleValue(value[...])) != nil else {
       throw .badArguments(
         "the value of $\(name) is not valid JSON", remedy: "to insert the value as a JSON string, write \"$\(name)\"",
         at: word)
@@ -42,6 +42,6 @@ extension Word.Template {
     var word = Word(text)
     word.variableParts = [text.indices]
     guard word.isJSONWithVariables else { return nil }
-    self = JSONExtent.resemblesJSON(text) ? .json : .jsonWithGaps
+    self = JSONExtent.resemblesJSON(text) ? .json : .jsonWithBareVariables
   }
 }

@@ -21,7 +21,7 @@ public enum Numbers {
   }
 
   /// Hexadecimal without a prefix, as etcdctl prints lease and member IDs.
-  public static func lease(_ text: String) -> Int64? {
+  public static func hexID(_ text: String) -> Int64? {
     UInt64(text, radix: 16).flatMap { text.hasPrefix("+") ? nil : Int64(bitPattern: $0) }
   }
 

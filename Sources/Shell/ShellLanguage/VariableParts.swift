@@ -71,7 +71,7 @@ extension Word {
   }
 
   /// Enables variables in a word that has a ``template``, for strict mode. In text, `\$` becomes a literal `$`.
-  public mutating func openTemplate() {
+  public mutating func enableTemplateVariables() {
     guard let template = template.take() else { return }
     guard template == .text else {
       variableParts = [bytes.indices]

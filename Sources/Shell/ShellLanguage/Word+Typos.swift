@@ -4,7 +4,7 @@ extension Word {
   /// Throws if the word probably doesn't mean what its author wanted: it would lose quotes or backslashes, or a word
   /// processor has changed it. Otherwise a wrong value would be stored without notice.
   public func checkTyping() throws(ShellError) {
-    if let verbatim {  // Set only if the word loses characters.
+    if let verbatim = sourceIfLossy {
       let quoted = Quoting.quoted(verbatim, always: true)
       throw .badArguments(
         "\(Quoting.shown(verbatim)) would lose its quotes or backslashes and become \(shown)",

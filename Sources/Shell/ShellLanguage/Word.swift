@@ -37,7 +37,7 @@ public struct Word: Sendable, Equatable {
   }
 
   /// The word as typed, if reading it dropped quotes or backslashes that were probably meant to stay: `C:\temp`.
-  public var verbatim: [UInt8]? {
+  public var sourceIfLossy: [UInt8]? {
     if case .of(let marks)? = marks, marks.losesCharacters { marks.quotedSource } else { nil }
   }
 
@@ -82,7 +82,7 @@ public struct Word: Sendable, Equatable {
   public enum Template: Sendable {
     case json
     /// JSON with a variable in the place of a value: `{"port": $port}`.
-    case jsonWithGaps
+    case jsonWithBareVariables
     /// A here-document, or a word in the lines of a transaction. `\$` is a `$` there.
     case text
   }
@@ -113,7 +113,7 @@ public struct Word: Sendable, Equatable {
 
   /// True if the word comes from etch's command line, so that the calling shell has already removed its quotes.
   /// Arguments are marked by this combination of properties, which the tokenizer never produces.
-  public var isArgument: Bool { origin == .bare && !endsBare }
+  public var isFromCommandLine: Bool { origin == .bare && !endsBare }
 
   /// True if both come from the same typed word, even if one has been expanded since.
   public func hasPosition(of other: Word) -> Bool { line == other.line && column == other.column }

@@ -61,7 +61,7 @@ package struct LineDifference {
 
   /// YAML for a Kubernetes object, or a description of an encrypted value. `isExact` adds managed fields or ciphertext.
   private static func decoded(_ value: Data?, object: KubernetesObject?, isExact: Bool) -> Data? {
-    if let object { return Data(object.yaml(showsManagers: isExact).dropLast()) }  // Without the final newline.
+    if let object { return Data(object.yaml(showsManagedFields: isExact).dropLast()) }  // Without the final newline.
     guard let value, EncryptedValue(value) != nil else { return value }
     let description = readable(value)
     return isExact ? Data("\(description)\n".utf8) + value : Data(description.utf8)

@@ -5,7 +5,7 @@ import JSONSyntax
 /// unchanged, so that no digits are lost.
 public struct PrettyJSON {
   /// A value that fits into this many columns is left unchanged.
-  package static let shortEnough = 80
+  package static let singleLineLimit = 80
   private static let maximumDepth = 100
 
   package enum Spacing: Sendable {
@@ -24,7 +24,7 @@ public struct PrettyJSON {
   private init(spacing: Spacing) { self.spacing = spacing }
 
   /// Lays out an object or array that is written on one long line. Returns nil for anything else.
-  public static func layOut(_ data: Data) -> String? { layOut(data, longerThan: shortEnough) }
+  public static func layOut(_ data: Data) -> String? { layOut(data, longerThan: singleLineLimit) }
 
   public static func layOut(_ data: Data, longerThan columns: Int) -> String? {
     guard data.count > columns, data.first == UInt8(ascii: "{") || data.first == UInt8(ascii: "["),
@@ -35,14 +35,14 @@ public struct PrettyJSON {
 
   /// Reformats JSON with the given spacing. Returns nil if the bytes are not JSON in UTF-8.
   package static func text(of data: Data, spacing: Spacing) -> String? {
-    guard let value = try? JSONScanner.only(ArraySlice(data)) else { return nil }
+    guard let value = try? JSONScanner.singleValue(ArraySlice(data)) else { return nil }
     var layout = PrettyJSON(spacing: spacing)
     return layout.add(value, depth: 0) ? String(validating: layout.text, as: UTF8.self) : nil
   }
 
   /// True for a JSON object or array, on one line or several.
   static func isObjectOrArray(_ data: Data) -> Bool {
-    switch try? JSONScanner.only(ArraySlice(data)) {
+    switch try? JSONScanner.singleValue(ArraySlice(data)) {
     case .object?, .array?: true
     default: false
     }

@@ -91,7 +91,7 @@ package struct CommandSpelling: Sendable {
         arguments[names[0]] = names[0] == "<commit>" ? Self.revision(forCommit: word) : word
       } else {
         // Prefer the verbatim spelling, because the tokenizer removes the backslash from psql's `\q`.
-        let typed = String(decoding: (word.verbatim ?? word.bytes).prefix(Self.nameLimit), as: UTF8.self)
+        let typed = String(decoding: (word.sourceIfLossy ?? word.bytes).prefix(Self.nameLimit), as: UTF8.self)
         let name = word.looksLikeFlag ? typed : typed.lowercased()
         guard names.contains(name[...]) else { return nil }
       }

@@ -91,7 +91,7 @@ extension ClusterState {
 
 extension LogCommand {
   /// Whether the command has a plain-text password, as in logs of etcd before 3.5.
-  public var hasClearPassword: Bool {
+  public var hasPlaintextPassword: Bool {
     switch self {
     case .userAdd(let request): !request.password.isEmpty && request.hashedPassword.isEmpty
     case .userChangePassword(let request): !request.password.isEmpty && request.hashedPassword.isEmpty

@@ -66,7 +66,7 @@ extension ClusterState {
 
 extension ClusterState {
   /// Removes all members and keeps everything else, to use the state for a new cluster.
-  public mutating func leaveCluster() { membership = Membership() }
+  public mutating func resetMembership() { membership = Membership() }
 }
 
 extension RaftConfChange {

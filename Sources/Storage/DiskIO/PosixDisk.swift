@@ -85,7 +85,7 @@ public struct PosixDisk: Disk {
   }
 
   /// The path with its symbolic links resolved; the path itself if nothing exists there.
-  public static func withoutLinks(_ path: String) -> String {
+  public static func resolvingSymlinks(_ path: String) -> String {
     guard let resolved = realpath(path, nil) else { return path }
     defer { free(resolved) }
     return String(cString: resolved)

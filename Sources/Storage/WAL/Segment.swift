@@ -19,12 +19,12 @@ struct Segment: Equatable {
     self.init(sequence: sequence, firstIndex: firstIndex)
   }
 
-  var fileName: String { "\(sequence.inFileName)-\(firstIndex.inFileName).wal" }
+  var fileName: String { "\(sequence.paddedHex)-\(firstIndex.paddedHex).wal" }
 }
 
 extension UInt64 {
   /// The number in the names of etcd's files: 16 hexadecimal digits, so that names sort like numbers.
-  public var inFileName: String {
+  public var paddedHex: String {
     let digits = String(self, radix: 16)
     return String(repeating: "0", count: 16 - digits.utf8.count) + digits
   }

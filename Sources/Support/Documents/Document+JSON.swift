@@ -49,7 +49,7 @@ extension Document {
     }
     switch content {
     case .plain(let word):
-      switch try? JSONScanner.only(Array(word.utf8)[...]) {
+      switch try? JSONScanner.singleValue(Array(word.utf8)[...]) {
       case .null?, .bool?, .number?: return word
       default: return quote(word)
       }

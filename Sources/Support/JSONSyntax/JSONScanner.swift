@@ -26,7 +26,7 @@ package struct JSONScanner {
   }
 
   /// Parses bytes that contain exactly one value.
-  package static func only(_ bytes: ArraySlice<UInt8>) throws(JSONError) -> JSONValue {
+  package static func singleValue(_ bytes: ArraySlice<UInt8>) throws(JSONError) -> JSONValue {
     var scanner = JSONScanner(bytes, endOfInput: JSONError("unexpected end of JSON input"))
     let value = try scanner.value(depth: 0)
     if let byte = scanner.peekPastSpace() { throw Self.unexpected(byte, "after top-level value") }

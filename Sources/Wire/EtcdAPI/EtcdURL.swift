@@ -63,7 +63,7 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
   ///
   /// A socket's absolute path is refused, because etcd 3.5 would store that URL, fail to parse it, and then panic at
   /// every start.
-  public static func ofMember(_ texts: [some StringProtocol]) throws(EtcdError) -> [EtcdURL] {
+  public static func peerURLs(_ texts: [some StringProtocol]) throws(EtcdError) -> [EtcdURL] {
     if texts.isEmpty { throw invalidURL("no valid URLs given") }
     var urls: [EtcdURL] = []
     for text in texts {

@@ -60,14 +60,14 @@ package struct HistoryMark: Sendable {
 
   /// Keeps a sample for later comparisons, unless its revisions are unreliable or it may be from another history.
   package mutating func record(_ sample: Sample) {
-    guard sample.response.header.clusterID != 0, !isAhead(of: sample.response.header) else { return }
+    guard sample.response.header.clusterID != 0, !suggestsLostHistory(in: sample.response.header) else { return }
     record(sample.response.header)
     self.sample = sample
     lastPut = lastPut ?? sample.newest
   }
 
   /// Whether the header suggests lost history: another cluster ID, or a lower revision (or just a lagging member).
-  package func isAhead(of header: ResponseHeader) -> Bool {
+  package func suggestsLostHistory(in header: ResponseHeader) -> Bool {
     guard clusterID != 0, header.clusterID != 0 else { return false }
     return header.clusterID != clusterID || header.revision < revision
   }
@@ -88,7 +88,7 @@ package struct HistoryMark: Sendable {
         $0.keysOnly = true
       })
     let header = current.header
-    if isAhead(of: header) {
+    if suggestsLostHistory(in: header) {
       guard header.clusterID == clusterID else { return (header, .otherCluster) }
       return (header, .lowerRevision(from: revision, to: header.revision))
     }

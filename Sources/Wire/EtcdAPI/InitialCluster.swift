@@ -28,7 +28,7 @@ public struct InitialCluster: Sendable {
     }
     var initialMembers: [InitialMember] = []
     for (name, urls) in urls.sorted(by: { $0.key < $1.key }) {
-      initialMembers.append(InitialMember(name: name, peerURLs: try EtcdURL.ofMember(urls).map(\.text)))
+      initialMembers.append(InitialMember(name: name, peerURLs: try EtcdURL.peerURLs(urls).map(\.text)))
     }
     self.initialMembers = initialMembers
   }

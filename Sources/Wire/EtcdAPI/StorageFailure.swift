@@ -10,7 +10,7 @@ public struct StorageFailure: Sendable, Equatable {
   /// False if the node accepts writes again as soon as the cause is removed.
   public var needsRestart: Bool
   /// True if the node has been read-only since it started, so that no write can have been lost.
-  public var isSinceStart = false
+  public var isReadOnlySinceStart = false
 
   public init(endpoint: String, error: EtcdError, needsRestart: Bool) {
     self.endpoint = endpoint

@@ -26,7 +26,7 @@ public struct WatchPosition: Sendable {
   /// The revision in the last response to an internal progress request; nil if events have arrived since.
   private var unconfirmedProgress: Int64?
   /// The `unconfirmedProgress` of a lost stream. Events before it may not have arrived (see
-  /// ``willAskInternally()``), so it is used only if the start revision has been compacted.
+  /// ``beginInternalProgressRequest()``), so it is used only if the start revision has been compacted.
   private var previousStreamProgress: Int64?
   /// The fragments of an incomplete response. The start revision changes only when it is complete: if some events of a
   /// revision were delivered and the rest lost, the rest couldn't be requested again.
@@ -61,7 +61,7 @@ public struct WatchPosition: Sendable {
   ///
   /// - Returns: whether to send the request. False while the caller's own progress request is unanswered, because the
   ///   two responses would be indistinguishable.
-  public mutating func willAskInternally() -> Bool {
+  public mutating func beginInternalProgressRequest() -> Bool {
     if let unconfirmedProgress { request.startRevision = max(request.startRevision, unconfirmedProgress + 1) }
     unconfirmedProgress = nil
     // Skip only one round for the caller's request, because etcd may never answer it if the watch is behind.
@@ -71,7 +71,7 @@ public struct WatchPosition: Sendable {
   }
 
   /// Call this before requesting progress for the caller, who gets the next response.
-  public mutating func willAskForCaller() {
+  public mutating func beginCallerProgressRequest() {
     expectsInternalReply = false
     isCallerWaiting = true
   }

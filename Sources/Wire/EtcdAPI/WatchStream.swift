@@ -61,7 +61,7 @@ package protocol RemoteWatch: Sendable {
   var nextRevision: Int64 { get }
   /// Events up to this revision arrived late: they happened before the watch was opened, or while it was
   /// disconnected or suspended.
-  var lastLateRevision: Int64 { get }
+  var lastBacklogRevision: Int64 { get }
   /// Whether the server answers progress requests. etcd's gRPC proxy doesn't, so ``catchUp()`` just waits briefly.
   var confirmsProgress: Bool { get }
 

@@ -56,11 +56,11 @@ struct ProcessRuleTests {
   }
 
   @Test func diskSpace() {
-    var roomy = scene(MemberStorage(freeForDatabase: 200_000_000, freeForLog: 200_000_000), on: "b")
+    var roomy = scene(MemberStorage(freeForDatabase: 200_000_000, freeForWAL: 200_000_000), on: "b")
     #expect(roomy.findings == [])
     roomy["b"].status?.dbSizeInUse = 300_000_000
     #expect(roomy.findings == ["disk-space b"] && roomy.diagnosis.severity == .note)
-    let full = scene(MemberStorage(freeForDatabase: 200_000_000, freeForLog: 1000), on: "b", "c")
+    let full = scene(MemberStorage(freeForDatabase: 200_000_000, freeForWAL: 1000), on: "b", "c")
     #expect(full.findings == ["disk-space b", "disk-space c"] && full.diagnosis.severity == .warning)
     #expect(full.diagnosis.text.ranges(of: "remedy:").count == 1)
   }

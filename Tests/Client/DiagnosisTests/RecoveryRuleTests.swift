@@ -66,7 +66,7 @@ struct RecoveryRuleTests {
     observation.contents = Contents(bytes: 99, directories: [:])
     let refusal = #expect(throws: EtcdError.self) { try SpaceRepair(Diagnosis(observation)) }
     let finding = Diagnosis(observation).findings.first
-    for remedy in [finding?.remedy, refusal?.remedy, SpaceRepair.remedyAfterwards(observation)] {
+    for remedy in [finding?.remedy, refusal?.remedy, SpaceRepair.remedyIfStillFull(observation)] {
       #expect(remedy?.contains("Restart b with `--quota-backend-bytes 1000`") == true)
     }
     scene["a"].status?.dbSize = 990

@@ -248,7 +248,7 @@ struct SpeedRuleTests {
       "etcd_mvcc_range_total 2.5e+03 1700000\n\n}\netcd_server_id{\netcd_server_has_leader NaN\n<html>")
     #expect(page[.ranges] == 2500 && page[.hasLeader] == nil && page.memberID == nil)
     #expect(MetricsPage("etcd_mvcc_range_total 1").growth(since: page) == nil)
-    #expect([9.223372036854775807e18, 2048, .nan].map(Int64.init(figure:)) == [.max, 2048, 0])
+    #expect([9.223372036854775807e18, 2048, .nan].map(Int64.init(saturating:)) == [.max, 2048, 0])
   }
 
   @Test("The cause of slow responses is not called unknown if the report warns about client load")

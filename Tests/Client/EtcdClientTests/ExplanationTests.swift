@@ -72,8 +72,8 @@ struct ExplanationTests {
 
   @Test("Durations are formatted in seconds")
   func durations() {
-    #expect(Duration.seconds(5).inSeconds == "5s")
-    #expect(Duration.milliseconds(250).inSeconds == "0.25s")
-    #expect(Duration.milliseconds(1005).inSeconds == "1.005s")
+    #expect(Duration.seconds(5).secondsText == "5s")
+    #expect(Duration.milliseconds(250).secondsText == "0.25s")
+    #expect(Duration.milliseconds(1005).secondsText == "1.005s")
   }
 }

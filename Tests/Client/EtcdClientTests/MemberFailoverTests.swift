@@ -28,7 +28,7 @@ struct MemberFailoverTests {
     let list = MemberList(members: try #require(roster.cluster).members, header: header)
     etcd.memberDialer.learn(list, over: try #require(etcd.connector.live))
     await etcd.connector.failoverEndpoints?.verifyAddresses()
-    #expect(!etcd.connector.hasOthers)
+    #expect(!etcd.connector.canFailOver)
     withExtendedLifetime(servers) {}
   }
 

@@ -17,8 +17,8 @@ struct KeyTallyTests {
       var tally = KeyTally()
       for key in keys.shuffled(using: &random) { tally.add(key.data) }
       let entries = tally.entries
-      #expect(entries.count + min(tally.betweenCount, 1) <= 7, "\(keys)")
-      #expect(entries.map(\.count).reduce(tally.betweenCount, +) == keys.count, "\(keys)")
+      #expect(entries.count + min(tally.omittedKeyCount, 1) <= 7, "\(keys)")
+      #expect(entries.map(\.count).reduce(tally.omittedKeyCount, +) == keys.count, "\(keys)")
       #expect(keys[0].data.starts(with: entries[0].name) && keys.last!.data.starts(with: entries.last!.name), "\(keys)")
       for entry in entries where entry.count > 1 {
         #expect(keys.count { $0.data.starts(with: entry.name) } == entry.count, "\(keys)")

@@ -40,7 +40,7 @@ import Testing
     let before = try await node.hashKV(.with { $0.revision = 3 }, at: EtcdNode.endpoint)
     answer.withLock { $0 = before }
     _ = try await node.compact(.with { ($0.revision, $0.physical) = (3, true) })
-    try await eventually { node.duties.withLock { $0.checkedCompaction } == 3 }
+    try await eventually { node.duties.withLock { $0.lastAgreedCompaction } == 3 }
     let kept = try await node.hashKV(.with { $0.revision = 3 }, at: EtcdNode.endpoint)
     #expect((kept.hash, kept.compactRevision) == (before.hash, before.compactRevision))
     #expect(node.alarms == [])

@@ -35,7 +35,7 @@ import Testing
       }
       let before = try node.stateMachine.snapshot()
       // One way leaves a checkpoint, the other only the log.
-      await round.isMultiple(of: 2) ? node.close() : node.closeWithOthers()
+      await round.isMultiple(of: 2) ? node.close() : node.closeWithCluster()
 
       let restarted = try boot(on: disk)
       let keys = try await restarted.range(RangeRequest("\0", "\0")).kvs

@@ -86,7 +86,7 @@ import Testing
     environment.ended = { _ in hasEnded.withLock { $0 = true } }
     let node = try EtcdNode.boot(NodeConfiguration(.folder(folder.file("d"))), in: environment)
     if isLost { try disk.rename(folder.file("d"), to: folder.file("aside")) }
-    node.follow(.failed(EtcdError(.unavailable, "cannot begin a segment")))
+    node.handle(.failed(EtcdError(.unavailable, "cannot begin a segment")))
     #expect(hasEnded.withLock { $0 } != isLost)
   }
 
@@ -103,7 +103,7 @@ import Testing
       runtime.fireTimers()
       if seconds != 2 { #expect(try disk.exists("\(snapshots)/db") == (seconds == 3)) }
     }
-    await node.closeWithOthers()
+    await node.closeWithCluster()
     #expect(node.closingFailure == nil)
     #expect(try await FolderNode.all(on: boot("d")).count == 4)
   }

@@ -296,7 +296,7 @@ import Testing
     var environment = NodeEnvironment(runtime: runtime, disk: disk) { _, _ in RecordingLinks() }
     environment.ended = { error in endings.withLock { $0.append(error.message) } }
     let node = try EtcdNode.boot(NodeConfiguration(.folder(FolderNode.folder)), in: environment)
-    #expect(node.storageFailure()?.isSinceStart == true)
+    #expect(node.storageFailure()?.isReadOnlySinceStart == true)
     let token = try await node.call(RPCs.authenticate, .with { ($0.name, $0.password) = ("root", "secret") }, at: nil)
       .token
     let caller = try node.stateMachine.identify(token: token, commonName: nil).caller()

@@ -80,7 +80,7 @@ import Testing
     let answer = Mutex<Int64?>(nil)
     node.leaseKeepAlive(.with { $0.id = 7 }, by: .root) { result in answer.withLock { $0 = try? result.get().ttl } }
     node.propose(.leaseCheckpoint(.with { $0.checkpoints = checkpoints }), by: .root) { _ in }
-    node.stateMachine.finish(checkpoints)
+    node.stateMachine.finishLeaseCheckpoints(checkpoints)
     #expect(answer.withLock { $0 } == 60)
     #expect(try node.stateMachine.snapshot().leases[7]?.remaining == 0)
   }

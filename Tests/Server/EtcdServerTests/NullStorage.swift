@@ -24,7 +24,7 @@ final class NullStorage: Storage {
 
   func beginWriting(_ recovered: Checkpoint?) {}
   func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {}
-  func findLoss() -> EtcdError? { nil }
+  func detectDirectoryLoss() -> EtcdError? { nil }
   var isCheckpointMissing: Bool { false }
   var isFull: Bool { false }
   var logByteCount: Int { 0 }

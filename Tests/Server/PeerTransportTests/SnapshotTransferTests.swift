@@ -22,7 +22,7 @@ struct SnapshotTransferTests {
     #expect(received.message == sent.message)
     #expect(received.checkpoint.position == sent.checkpoint.position)
     #expect(bytes(received) == bytes(sent))
-    #expect(received.isFileExact)
+    #expect(received.isFileReusable)
     let report = try await stations[0].node.next {
       if case .sentSnapshot(let to, let isDelivered) = $0 { (to, isDelivered) } else { nil }
     }

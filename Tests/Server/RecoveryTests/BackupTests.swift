@@ -78,7 +78,7 @@ import WAL
     try Backup("/d", on: disk).restore(into: "/r", on: disk)
     let node = try FolderNode.boot(on: disk, "/r")
     try await FolderNode.put("new", "1", on: node)
-    await node.closeWithOthers()
+    await node.closeWithCluster()
     #expect(try keys(Backup("/r", on: disk)) == ["new", "old"])
     try disk.remove("/r/member/snap/db")
     #expect(throws: EtcdError.self) { try Backup("/r", on: disk) }

@@ -99,8 +99,8 @@ struct FlagTests {
   @Test("Every default is a valid value of its flag")
   func defaults() {
     // No number stands for the default of --max-wals, which depends on the free space.
-    for flag in FlagTable.all where flag.kind != .ignored && flag.name != "max-wals" {
-      #expect(flag.problem(with: flag.standard) == nil, "--\(flag.name)")
+    for flag in FlagTable.all where flag.kind != .obsolete && flag.name != "max-wals" {
+      #expect(flag.problem(with: flag.defaultValue) == nil, "--\(flag.name)")
     }
   }
 
@@ -138,7 +138,8 @@ struct FlagTests {
     let values = try read("--feature-gates=InitialCorruptCheck=true, CompactHashCheck=1,SetMemberLocalAddr=true")
     #expect(values.uncheckedSettings.checksDataAtStart)
     #expect(values.uncheckedSettings.checksCompactions)
-    #expect(FeatureGates.fixed(in: values.uncheckedSettings.featureGates).map(\.feature) == ["SetMemberLocalAddr=true"])
+    #expect(
+      FeatureGates.ignored(in: values.uncheckedSettings.featureGates).map(\.feature) == ["SetMemberLocalAddr=true"])
     let message = #"invalid value "%" for flag -feature-gates: "#
     for (text, problem) in [
       ("Nope=true", "unrecognized feature gate: Nope"), ("CompactHashCheck", "missing bool value for CompactHashCheck"),

@@ -14,7 +14,7 @@ import Testing
         switch flag.kind {
         case .bool: [name]
         case .oneOf(let words): words.map { "\(name) \($0)" }
-        case .ignored: ["\(name)=VALUE"]
+        case .obsolete: ["\(name)=VALUE"]
         default: ["\(name) VALUE"]
         }
       }

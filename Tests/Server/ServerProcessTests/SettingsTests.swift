@@ -135,7 +135,7 @@ struct SettingsTests {
 
   @Test("Help and the start log give the snapshot count that applies")
   func snapshotCount() throws {
-    #expect(FlagTable.flag("snapshot-count")?.standard == "0")
+    #expect(FlagTable.flag("snapshot-count")?.defaultValue == "0")
     #expect(try settings().summary(isInitialized: false, version: "")["snapshot-count"]?.description == "0")
     #expect(try settings("--snapshot-count=7").nodeConfiguration(NodeConfiguration.silentLogger).snapshotCount == 7)
   }

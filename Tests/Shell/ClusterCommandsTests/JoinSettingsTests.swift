@@ -38,7 +38,7 @@ struct JoinSettingsTests {
   func flags() {
     var installation = Installation(.systemd(unit: "etcd.service"))
     installation.settingsFile = .init("etcd.service", .flags)
-    installation.settingsElsewhere = ["name"]
+    installation.settingsInOtherSyntax = ["name"]
     let settings = settings(at: "192.0.2.2", like: installation)
     #expect(settings.lines.count == 6 && settings.lines.allSatisfy { $0.hasSuffix(" \\") && !$0.contains("--name") })
     #expect(settings.remarks.contains { $0.contains("name is b") })

@@ -36,6 +36,6 @@ struct EditedValueTests {
     func text(_ words: String) -> Data { words.replacing(" ", with: "\n").replacing("_", with: " ").data }
     let result = LineMerge.merged(text(yours), text(theirs), from: text(base))
     #expect(result == text(merged))
-    #expect(LineMerge.markedLine(in: result) == (merged.contains("<") ? 2 : nil))
+    #expect(LineMerge.firstMarkerLine(in: result) == (merged.contains("<") ? 2 : nil))
   }
 }

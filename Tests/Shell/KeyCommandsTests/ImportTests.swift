@@ -111,7 +111,7 @@ struct ImportTests {
     var lookup = KeyLookup(on: etcd, at: 0, keepsRevision: true)
     for _ in 0..<3 {
       let keys = (0..<400).map { _ in key() }
-      try await lookup.expect(keys)
+      try await lookup.prefetch(keys)
       for page in keys.chunks(of: 150) {
         var expected: KeyMap<KeyValue> = [:]
         for key in page { expected[key] = try await node.range(.with { $0.key = key }).kvs.first }
@@ -130,7 +130,7 @@ struct ImportTests {
     let others = (100..<200).map { KeyValue("/b/\($0)".data, Data(count: 200_000)) }
     let etcd = FarEtcd(try await EtcdNode.boot(with: stored + others))
     var lookup = KeyLookup(on: etcd, at: 0, keepsRevision: true)
-    try await lookup.expect(wanted)
+    try await lookup.prefetch(wanted)
     let calls = etcd.counts.ranges
     #expect(try await lookup.pairs(of: wanted.suffix(1000)).count == 300)
     #expect(etcd.counts.ranges == calls, "none is read by its name")

@@ -150,7 +150,7 @@ struct HistoryTests {
       Issue.record("no error")
     } catch {
       #expect(
-        history.errorMessage(error)
+        history.abandonFile(after: error)
           == "This session's history is not saved: /nowhere/history: No such file or directory\n")
     }
     try history.enter("b")

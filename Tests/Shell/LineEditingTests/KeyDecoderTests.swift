@@ -96,11 +96,11 @@ struct KeyDecoderTests {
     var decoder = KeyDecoder()
     decoder.feed("\u{1b}[200~one\rtwo\u{3}".utf8)
     #expect(decoder.next() == nil)
-    #expect(!decoder.holdsInterrupt)
+    #expect(!decoder.hasPendingInterrupt)
     decoder.feed("\u{1b}[201~\u{3}".utf8)
-    #expect(decoder.holdsInterrupt == false)
+    #expect(decoder.hasPendingInterrupt == false)
     #expect(decoder.next() == .paste("one\rtwo\u{3}"))
-    #expect(decoder.holdsInterrupt)
+    #expect(decoder.hasPendingInterrupt)
     #expect(decoder.next() == .scalar("\u{3}"))
   }
 

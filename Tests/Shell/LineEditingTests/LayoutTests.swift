@@ -18,7 +18,7 @@ struct LayoutTests {
     content.hint = Cell.cells(plain: hint.unicodeScalars)
     content.right = Cell.cells(sgr: right)
     content.below = below.map { Cell.cells(plain: $0.unicodeScalars) }
-    content.status = status
+    content.statusStart = status
     let layout = Layout(content, columns: columns)
     #expect(layout.rows.allSatisfy { $0.width <= columns })
     return layout.rows.enumerated().map { index, row in

@@ -95,7 +95,7 @@ struct ValueTraceTests {
       let node = try EtcdNode.boot()
       if start.hasPrefix("/") { _ = try await node.txn(TxnRequest([.put("\(start)/k", Self.password)])) }
       let stage = try Stage(on: node, mode: .prompt, isTerminal: true)
-      stage.session.changeVariables { $0.give(Array(Self.password.utf8), as: "DB_PASSWORD") }
+      stage.session.changeVariables { $0.setParameter(Array(Self.password.utf8), as: "DB_PASSWORD") }
       var screen = ""
       let review = ["ls -l /last", "put /last/k new", "revert /last/k --dry-run", "revert /last/k", "undo", "undo"]
       for line in chain.lines + chain.probes + review {

@@ -146,7 +146,7 @@ struct TokenizerTests {
   func verbatim(_ word: String, _ expected: String?) throws {
     let words = try Self.statements(Array("x \(word)\n".utf8))[0].words
     #expect(words.count == 2)
-    #expect(words[1].verbatim.map { String(decoding: $0, as: UTF8.self) } == expected)
+    #expect(words[1].sourceIfLossy.map { String(decoding: $0, as: UTF8.self) } == expected)
   }
 
   @Test func wordsAreBytes() throws {

@@ -87,7 +87,7 @@ struct TranslatorTests {
   func translates(_ example: Substring) throws {
     let parts = example.split(separator: " => ").map(String.init)
     var translator = translator
-    for name in ["a", "y"] { translator.variables.give(Array("value".utf8), as: name) }
+    for name in ["a", "y"] { translator.variables.setParameter(Array("value".utf8), as: name) }
     #expect(translator.translate(command: try statement(parts[0])).statement.text == parts[1])
   }
 

@@ -24,7 +24,8 @@ struct PreviousReleaseTests {
     var flags = LineSource.variables.map { "-v\($0)=\($1)" }
 
     init(seed: UInt64) async throws {
-      var source = LineSource(random: SeededGenerator(seed: seed), folder: folder, isStrict: true, isAttended: false)
+      var source = LineSource(
+        random: SeededGenerator(seed: seed), folder: folder, isStrict: true, isTypedAtPrompt: false)
       let etcd = try await FaultyEtcd(.init(), keyCount: source.one(of: [3, 20, 60]), seed: seed)
       let session = CapturedSession(etcd).session
       session.giveJudgedVariables()

@@ -39,15 +39,15 @@ struct EtcdURLTests {
     ])
   func noAddresses(_ text: String, _ problem: String) {
     #expect(refusal { () throws(EtcdError) in _ = try EtcdURL(text) } == problem)
-    #expect(refusal { () throws(EtcdError) in _ = try EtcdURL.ofMember(["http://a:1", text]) } == problem)
+    #expect(refusal { () throws(EtcdError) in _ = try EtcdURL.peerURLs(["http://a:1", text]) } == problem)
   }
 
   @Test("A member needs at least one URL, and all must be readable by etcd 3.5")
   func members() throws {
-    #expect(try EtcdURL.ofMember(["http://b:1", "unix://a:1", "http://a:1"]).map(\.address) == ["a:1", "b:1", "a:1"])
-    #expect(refusal { () throws(EtcdError) in _ = try EtcdURL.ofMember([String]()) } == "no valid URLs given")
+    #expect(try EtcdURL.peerURLs(["http://b:1", "unix://a:1", "http://a:1"]).map(\.address) == ["a:1", "b:1", "a:1"])
+    #expect(refusal { () throws(EtcdError) in _ = try EtcdURL.peerURLs([String]()) } == "no valid URLs given")
     #expect(
-      refusal { () throws(EtcdError) in _ = try EtcdURL.ofMember(["unix:///run/etcd.sock"]) }
+      refusal { () throws(EtcdError) in _ = try EtcdURL.peerURLs(["unix:///run/etcd.sock"]) }
         == #"URL address does not have the form "host:port": unix:///run/etcd.sock"#)
   }
 

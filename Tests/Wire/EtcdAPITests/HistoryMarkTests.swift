@@ -79,9 +79,9 @@ struct HistoryMarkTests {
     var mark = HistoryMark()
     mark.record(header(1, at: 10))
     mark.record(header(0, at: 99))
-    #expect(mark.isAhead(of: header(2, at: 50)))
-    #expect(mark.isAhead(of: header(1, at: 9)))
-    #expect(!mark.isAhead(of: header(1, at: 10)))
-    #expect(!mark.isAhead(of: header(0, at: 1)))
+    #expect(mark.suggestsLostHistory(in: header(2, at: 50)))
+    #expect(mark.suggestsLostHistory(in: header(1, at: 9)))
+    #expect(!mark.suggestsLostHistory(in: header(1, at: 10)))
+    #expect(!mark.suggestsLostHistory(in: header(0, at: 1)))
   }
 }

@@ -68,24 +68,24 @@ struct WatchPositionTests {
     }
     var position = WatchPosition(WatchCreateRequest(prefix: "a"))
     _ = position.received(created(at: 7))
-    #expect(position.willAskInternally() == true)
+    #expect(position.beginInternalProgressRequest() == true)
     #expect(position.received(answer(20)) == .nothing)
     #expect(position.request.startRevision == 8)
-    #expect(position.willAskInternally() == true)
+    #expect(position.beginInternalProgressRequest() == true)
     #expect(position.request.startRevision == 21)
     // An event that was on its way.
     #expect(position.received(answer(40)) == .nothing)
     #expect(position.received(events(38)) == .deliver(events(38)))
-    #expect(position.willAskInternally() == true)
+    #expect(position.beginInternalProgressRequest() == true)
     #expect(position.request.startRevision == 39)
     // etcd may answer a request for each watch.
     #expect(position.received(answer(40)) == .nothing)
     #expect(position.received(answer(41)) == .nothing)
     // The caller's own request.
-    position.willAskForCaller()
-    #expect(position.willAskInternally() == false)
+    position.beginCallerProgressRequest()
+    #expect(position.beginInternalProgressRequest() == false)
     #expect(position.received(answer(50)) == .deliver(answer(50)))
-    #expect(position.willAskInternally() == true)
+    #expect(position.beginInternalProgressRequest() == true)
   }
 
   @Test(
@@ -94,7 +94,7 @@ struct WatchPositionTests {
   func compactionAfterLostAnswer(compacted: Int64, survives: Bool) {
     var position = WatchPosition(WatchCreateRequest(prefix: "a"))
     _ = position.received(created(at: 7))
-    _ = position.willAskInternally()
+    _ = position.beginInternalProgressRequest()
     var answer = events(header: 20)
     answer.watchID = -1
     _ = position.received(answer)

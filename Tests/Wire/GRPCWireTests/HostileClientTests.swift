@@ -16,7 +16,7 @@ import Testing
   ) async throws {
     // A busy machine can't flood faster than the usual rates, which `LimitsTests` checks with a simulated clock.
     var limits = limits
-    for bucket in [\Limits.resets, \.idleFrames] {
+    for bucket in [\Limits.resets, \.noOpFrames] {
       limits.connection[keyPath: bucket] = TokenBucket(burst: limits.connection[keyPath: bucket].burst, perSecond: 1)
     }
     let server = try await ServerUnderTest.start(limits: limits, calls: calls)

@@ -27,7 +27,7 @@ import Testing
   func afterAnswers() {
     var policy = PingPolicy(minInterval: 5 * Self.second)
     for now in 0..<UInt64(1000) {
-      policy.sent()
+      policy.recordHeadersOrDataSent()
       let isPermitted = policy.permits(now: now, isIdle: true)
       #expect(isPermitted)
     }

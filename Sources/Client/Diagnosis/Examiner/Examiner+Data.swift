@@ -135,7 +135,7 @@ extension Examiner {
       let first = max(compacted, last - count) + 1
       if first > last { return nil }
       var changes: [Data: Int] = [:]
-      let end = try await Replay(range: .all, etcd: etcd, known: last, last: last).run(from: first) {
+      let end = try await Replay(range: .all, etcd: etcd, knownEvent: last, last: last).run(from: first) {
         changes[$0.kv.key, default: 0] += 1
       }
       if case .compacted(let revision) = end {

@@ -76,7 +76,7 @@ package struct Installation: Sendable, Equatable {
   package var settings: [String: String] = [:]
   /// The settings that are given as flags while ``settingsFile`` uses environment variables, or the reverse. etcd
   /// rejects a setting that is given in both ways.
-  package var settingsElsewhere: Set<String> = []
+  package var settingsInOtherSyntax: Set<String> = []
   /// The account that runs the member, if its unit names one.
   package var user: String?
   /// True if the member would join a running cluster, and not create one, if it had no data.

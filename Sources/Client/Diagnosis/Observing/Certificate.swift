@@ -57,7 +57,7 @@ extension Certificate {
     isTrustedByClient = chain.anchor != nil
     // Skip self-signed certificates, because members that use --peer-auto-tls don't verify each other's.
     guard use == .peer, !certificate.isSelfIssued else { return }
-    if let host = try? EtcdURL(port.url).host, !certificate.names(host) { missingHost = host }
+    if let host = try? EtcdURL(port.url).host, !certificate.matches(host: host) { missingHost = host }
     missingUsage = [.serverAuth, .clientAuth].first { !certificate.allows($0) }
   }
 }

@@ -8,7 +8,7 @@ struct MemberStorage: Sendable {
   var replacedDirectory: String?
   /// The free bytes on the file systems of the database and the WAL.
   var freeForDatabase: Int64?
-  var freeForLog: Int64?
+  var freeForWAL: Int64?
 }
 
 extension MemberStorage {
@@ -33,7 +33,7 @@ extension MemberStorage {
       replacedDirectory = directory
     }
     freeForDatabase = databases.first?.freeBytes
-    freeForLog = logs.first?.freeBytes
+    freeForWAL = logs.first?.freeBytes
   }
 }
 
@@ -42,6 +42,6 @@ extension ProcessDirectory.OpenFile {
     var system = statvfs()
     // A file system without a size limit reports no blocks at all.
     guard statvfs(link, &system) == 0, system.f_blocks > 0 else { return nil }
-    return Int64(figure: Double(system.f_bavail) * Double(system.f_frsize))
+    return Int64(saturating: Double(system.f_bavail) * Double(system.f_frsize))
   }
 }

@@ -158,7 +158,7 @@ package struct MetricsPage: Sendable {
 
 extension Int64 {
   /// Truncates a metric without trapping. The largest quota, `Int64.max`, is out of range once it is a `Double`.
-  package init(figure: Double) {
+  package init(saturating figure: Double) {
     if let exact = Int64(exactly: figure.rounded(.towardZero)) {
       self = exact
     } else if figure.isNaN {

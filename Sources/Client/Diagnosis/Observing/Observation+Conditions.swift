@@ -97,12 +97,12 @@ extension Observation {
     switch condition(of: member) {
     case .foreign: "cannot be reached, because a member of another cluster is using its address"
     case .leaderless: "is up, but has no leader"
-    default: stateInPlan(of: member)
+    default: stateForScripts(of: member)
     }
   }
 
   /// The wording of ``state(of:)`` for the steps of a dry run, which scripts may match.
-  package func stateInPlan(of member: Member) -> String {
+  package func stateForScripts(of member: Member) -> String {
     switch condition(of: member) {
     case .down, .unknown: "does not answer"
     case .unstarted: "has not been started"

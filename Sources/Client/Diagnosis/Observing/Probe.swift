@@ -93,7 +93,7 @@ package struct Probe: Sendable {
     return metrics?[.hasLeader] == 0
   }
 
-  package func number(_ metric: Metric) -> Int64? { metrics?[metric].map(Int64.init(figure:)) }
+  package func number(_ metric: Metric) -> Int64? { metrics?[metric].map(Int64.init(saturating:)) }
 
   /// True if the member runs etch. Its ``version`` is then the etcd release that etch is compatible with.
   package var isEtch: Bool { metrics?.isEtch == true }

@@ -22,8 +22,8 @@ package struct DefragmentationPlan: Sendable {
     let largest = observation.serving.compactMap(\.size).max() ?? 0
     let compact = observation.serving.filter { probe in
       guard let size = probe.size, let used = probe.sizeInUse else { return false }
-      let hasFewFreePages = Self.isAsSmall(size, as: used)
-      let isWellBelowLargest = !Self.isAsSmall(largest, as: size)
+      let hasFewFreePages = Self.isRoughlyAsSmall(size, as: used)
+      let isWellBelowLargest = !Self.isRoughlyAsSmall(largest, as: size)
       return hasFewFreePages && isWellBelowLargest
     }.compactMap(\.member)
     let serving = observation.serving.compactMap(\.member)
@@ -35,7 +35,7 @@ package struct DefragmentationPlan: Sendable {
   }
 
   /// True if `size` exceeds `other` by no more than a tenth, or by a negligible amount.
-  package static func isAsSmall(_ size: Int64, as other: Int64) -> Bool {
+  package static func isRoughlyAsSmall(_ size: Int64, as other: Int64) -> Bool {
     size - other <= max(other / 10, negligibleSize)
   }
 

@@ -49,7 +49,7 @@ package struct PeerURLWarning: Sendable {
   private static func likelyPeerURL(of member: Member) -> String? {
     let clientURLs = member.clientUrls.filter { !ClusterIdentity.isLocal($0) }.compactMap { try? EtcdURL($0) }
     guard let client = clientURLs.first,
-      let peer = try? EtcdURL.ofMember(member.peerUrls).first, let port = peer.port
+      let peer = try? EtcdURL.peerURLs(member.peerUrls).first, let port = peer.port
     else { return nil }
     let host = client.host.contains(":") ? "[\(client.host)]" : client.host
     return "\(peer.scheme.rawValue)://\(host):\(port)"

@@ -48,7 +48,7 @@ extension Rules {
           .init(Double(free), limit: Double(needed), "bytes"),
           remedy: "enlarge the disk, or delete other files on it. Never delete files in etcd's data directory")
       }
-      let leastFree = [storage.freeForLog, storage.freeForDatabase].compactMap(\.self).min()
+      let leastFree = [storage.freeForWAL, storage.freeForDatabase].compactMap(\.self).min()
       if let free = leastFree, free < Limits.freeDiskSpace {
         return finding(.warning, free: free, needed: Limits.freeDiskSpace, "etcd exits when its disk is full")
       }

@@ -10,7 +10,7 @@ extension Etcd {
     var start = first
     var lastMatch = Int64(0)
     while start <= last {
-      let end = try await Replay(range: range, etcd: self, known: 0, last: last).run(from: start) {
+      let end = try await Replay(range: range, etcd: self, knownEvent: 0, last: last).run(from: start) {
         if filter.contains($0.kv.key) { lastMatch = $0.revision }
       }
       guard case .compacted(let revision) = end else { break }

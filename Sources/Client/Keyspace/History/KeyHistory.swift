@@ -48,7 +48,7 @@ package struct KeyHistory {
     let knownChange = probe.kvs.first?.modRevision ?? 0
     // An existing key has no events after its last modification.
     let lastToReplay = range.isSingleKey && knownChange > 0 ? knownChange : extent.last
-    let replay = Replay(range: range, etcd: etcd, known: knownChange, last: lastToReplay)
+    let replay = Replay(range: range, etcd: etcd, knownEvent: knownChange, last: lastToReplay)
     var end = try await replay.run(from: 1, show)
     if case .compacted(let revision) = end {
       if revision > extent.last { throw EtcdError.compacted }

@@ -64,13 +64,13 @@ package struct Replay: Sendable {
   let range: KeyRange
   let etcd: any Etcd
   /// A revision that is known to have an event; 0 if none is.
-  let known: Int64
+  let knownEvent: Int64
   let last: Int64
 
-  package init(range: KeyRange, etcd: any Etcd, known: Int64, last: Int64) {
+  package init(range: KeyRange, etcd: any Etcd, knownEvent: Int64, last: Int64) {
     self.range = range
     self.etcd = etcd
-    self.known = known
+    self.knownEvent = knownEvent
     self.last = last
   }
 
@@ -78,7 +78,7 @@ package struct Replay: Sendable {
     // A store begins empty at revision 1.
     if last <= 1 { return .complete }
     // Skip the version check if the last revision has an event, because that event marks the end.
-    let server = known == last ? Server() : try await Server(of: etcd)
+    let server = knownEvent == last ? Server() : try await Server(of: etcd)
     var start = first
     var previous: Batch?
     while true {
@@ -154,7 +154,7 @@ package struct Replay: Sendable {
         if response.created { isProxied = response.watchID != Self.watchID }
         let canConfirmEnd = server.reportsProgress && !isProxied
         // Slice only if an empty slice is sure to end, either by a progress response or by a later event.
-        let canSlice = canConfirmEnd || known >= last
+        let canSlice = canConfirmEnd || knownEvent >= last
         let isPaused = canSlice && lastSeen < last && (batch.map(shouldPause) ?? false)
         // Cancel now, before etcd makes another pass for this watch.
         if isPaused { stream.cancel() }
@@ -163,7 +163,7 @@ package struct Replay: Sendable {
         }
         if isPaused, let batch { return .paused(after: batch) }
         if lastSeen >= last { return .ended(.complete) }
-        let mayBeFinalResponse = !response.created && lastSeen >= known && response.header.revision >= last
+        let mayBeFinalResponse = !response.created && lastSeen >= knownEvent && response.header.revision >= last
         if mayBeFinalResponse {
           guard let batch else { return .ended(canConfirmEnd ? .complete : .unconfirmed) }
           if !batch.isFull, server.sendsFullBatches, !canConfirmEnd { return .ended(.complete) }
@@ -171,7 +171,7 @@ package struct Replay: Sendable {
         progressPoller = Task { [lastSeen, isProxied] in
           do {
             try await pollProgress(
-              on: stream, mayEnd: lastSeen >= known, canConfirmEnd: canConfirmEnd, isProxied: isProxied)
+              on: stream, mayEnd: lastSeen >= knownEvent, canConfirmEnd: canConfirmEnd, isProxied: isProxied)
           } catch  where !Task.isCancelled {
             stream.cancel()
             throw error

@@ -38,7 +38,7 @@ extension Etcd {
       var lookup = KeyLookup(on: self, at: revision, keepsRevision: false)
       if mayHaveOthers, ranges.count > KeyLookup.unscannedGroupMax {
         // The wanted keys are interleaved with others. Scanning all may cost less than a request for each range.
-        try await lookup.expect(keys)
+        try await lookup.prefetch(keys)
         let firstUnreadKey = lookup.lastScannedKey + [0]  // Keep only the ranges that the scan hasn't covered.
         ranges.removeAll { $0.key.lexicographicallyPrecedes(firstUnreadKey) && !$0.contains(firstUnreadKey) }
       }

@@ -3,7 +3,7 @@ import EtcdAPI
 
 /// Finds the stored pairs of very many keys, in any order, with few round trips.
 ///
-/// The caller announces a group of keys with ``expect(_:)``, and then asks for them a page at a time. The group is
+/// The caller announces a group of keys with ``prefetch(_:)``, and then asks for them a page at a time. The group is
 /// prefetched with one scan from its lowest key to its highest, which jumps over long runs of unrelated keys. If the
 /// scan would still read too much unrelated data, it stops, and the remaining keys are read individually.
 package struct KeyLookup {
@@ -36,7 +36,7 @@ package struct KeyLookup {
   }
 
   /// Prefetches a new group of keys, and forgets the previous group.
-  package mutating func expect(_ keys: [Data]) async throws(EtcdError) {
+  package mutating func prefetch(_ keys: [Data]) async throws(EtcdError) {
     found = [:]
     lastScannedKey = Data()
     guard etcd.remoteReader != nil || etcd.isKine else { return }  // Only a remote server has round trips to save.

@@ -19,7 +19,7 @@ package struct KeyTally: Sendable {
 
   package private(set) var count = 0
   /// The number of keys in the entries that were dropped from the middle.
-  package private(set) var betweenCount = 0
+  package private(set) var omittedKeyCount = 0
   private var firstKeys: [Data] = []  // Up to `linesMax` keys, in the order of their addition.
   private var directory = Data()  // The deepest directory that contains all keys.
   private var grouped: [Entry] = []
@@ -46,8 +46,8 @@ package struct KeyTally: Sendable {
     }
     grouped.insert(Entry(name: name, key: key), at: position)
     // Once entries have been dropped, their count takes one of the lines.
-    while grouped.count > (betweenCount == 0 ? Self.linesMax : Self.linesMax - 1) {
-      betweenCount += grouped.remove(at: Self.keptAtEachEnd).count
+    while grouped.count > (omittedKeyCount == 0 ? Self.linesMax : Self.linesMax - 1) {
+      omittedKeyCount += grouped.remove(at: Self.keptAtEachEnd).count
     }
   }
 
@@ -59,6 +59,6 @@ package struct KeyTally: Sendable {
     // Keys are grouped in the same way below `/` and at the top level, so that move needs no regrouping.
     guard let firstKey = firstKeys.first, previousDirectory != Data([DirectoryPath.separator]) else { return }
     grouped = [Entry(name: DirectoryPath.entry(of: firstKey, below: directory).name, count: count, key: firstKey)]
-    betweenCount = 0
+    omittedKeyCount = 0
   }
 }

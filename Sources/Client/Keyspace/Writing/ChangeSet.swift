@@ -54,9 +54,9 @@ package struct ChangeSet: Sendable {
     private var created = Sample()
     private var overwritten = Sample()
     private var deleted = Sample()
-    /// The number of steps that have changes. `idleCount` counts the other steps.
+    /// The number of steps that have changes. `emptyStepCount` counts the other steps.
     package private(set) var stepCount = 0
-    package private(set) var idleCount = 0
+    package private(set) var emptyStepCount = 0
     package private(set) var withoutLease = Sample()
     package private(set) var leftOut = Sample()
     /// The overwritten keys that had a lease, and now have none.
@@ -73,7 +73,7 @@ package struct ChangeSet: Sendable {
     }
 
     package mutating func add(_ step: Step) {
-      if step.changes.isEmpty { idleCount += 1 } else { stepCount += 1 }
+      if step.changes.isEmpty { emptyStepCount += 1 } else { stepCount += 1 }
       for change in step.changes {
         switch change.kind {
         case .create: created.add(change.key)

@@ -115,7 +115,7 @@ extension EtcdNode {
 
   /// Checks and normalises a member's URLs.
   private static func peerURLs(_ urls: [String]) throws(EtcdError) -> [String] {
-    do throws(EtcdError) { return try EtcdURL.ofMember(urls).map(\.text) } catch {
+    do throws(EtcdError) { return try EtcdURL.peerURLs(urls).map(\.text) } catch {
       throw .memberBadURLs.explained(cause: error.message, remedy: error.remedy)
     }
   }

@@ -30,7 +30,7 @@ extension EtcdNode {
     var state = backup
     var configuration = configuration
     configuration.originalMembers = state.membership.members
-    state.leaveCluster()
+    state.resetMembership()
     let node = try begin(configuration, inMemory: state, in: environment)
     try node.start()
     return node
@@ -157,7 +157,7 @@ extension EtcdNode {
       stateMachine, replicator: replicator, identity: identity, environment: environment,
       brokenLogCopy: recovered.brokenLogCopy)
     let unconfirmed = log.entries.filter { $0.index > log.hardState.commit }
-    try replicator.recover(unconfirmed: unconfirmed) { [weak node] notice in node?.follow(notice) }
+    try replicator.recover(unconfirmed: unconfirmed) { [weak node] notice in node?.handle(notice) }
     if let connect = environment.connect {
       let links = connect(node, identity)
       // Set the members after replaying the log, because the checkpoint may predate the last membership change.

@@ -43,7 +43,7 @@ extension EtcdNode {
 
   /// Compares the newest hash of a compacted revision that all other members have, too.
   private func checkCompactions() {
-    let checked = duties.withLock { $0.checkedCompaction }
+    let checked = duties.withLock { $0.lastAgreedCompaction }
     let hashes = stateMachine.compactionHashes.filter { $0.revision > checked }
     checkNewest(of: hashes[...])
   }
@@ -56,7 +56,7 @@ extension EtcdNode {
       if comparable.contains(where: { $0.response.hash != own.hash }) {
         raiseCorruption(own: own.hash, comparable, at: own.revision)
       } else if comparable.count == stateMachine.membership.members.count - 1 {  // All other members agree.
-        duties.withLock { $0.checkedCompaction = own.revision }
+        duties.withLock { $0.lastAgreedCompaction = own.revision }
       } else {
         checkNewest(of: hashes.dropLast())
       }

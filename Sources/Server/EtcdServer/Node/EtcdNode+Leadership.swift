@@ -8,7 +8,7 @@ struct Duties: Sendable {
   /// Whether the cluster version is being determined.
   var isDecidingVersion = false
   /// The newest compacted revision whose hash was equal on all members.
-  var checkedCompaction: Int64 = 0
+  var lastAgreedCompaction: Int64 = 0
   /// Whether this member is shutting down after its removal. Several peers may report the same removal.
   var isLeaving = false
   /// Why the replicator has stopped.
@@ -32,7 +32,7 @@ extension EtcdNode {
       applied: position.index, lastIndex: position.index, commitsAlone: true, progress: [])
   }
 
-  func follow(_ notice: Replicator.Notice) {
+  func handle(_ notice: Replicator.Notice) {
     switch notice {
     case .status(let previous, let current): updateLeadership(from: previous, to: current)
     case .leaseExpiry(let time): scheduleExpiry(at: time)

@@ -18,7 +18,7 @@ extension EtcdNode {
     for start in stride(from: 0, to: all.count, by: Self.checkpointsPerEntry) {
       let batch = Array(all[start...].prefix(Self.checkpointsPerEntry))
       propose(.leaseCheckpoint(.with { $0.checkpoints = batch }), by: .root, leadingIn: term) { [stateMachine] _ in
-        stateMachine.finish(batch)
+        stateMachine.finishLeaseCheckpoints(batch)
       }
     }
   }

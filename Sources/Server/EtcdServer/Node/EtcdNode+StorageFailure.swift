@@ -11,7 +11,7 @@ extension EtcdNode: StorageFailureSource {
   public func storageFailure(at endpoint: String = EtcdNode.endpoint) -> StorageFailure? {
     if let error = duties.withLock({ $0.failure }) {
       var failure = StorageFailure(endpoint: endpoint, error: error, needsRestart: true)
-      failure.isSinceStart = duties.withLock { $0.isReadOnly }
+      failure.isReadOnlySinceStart = duties.withLock { $0.isReadOnly }
       return failure
     }
     return directoryLoss.map { StorageFailure(endpoint: endpoint, error: $0, needsRestart: false) }
@@ -20,7 +20,7 @@ extension EtcdNode: StorageFailureSource {
   /// The error for writes if the data directory is gone. Writing to a deleted WAL would succeed, but lose the data.
   var directoryLoss: EtcdError? {
     // A server uses the result from the last tick, because a hung disk would block the caller's event loop.
-    configuration.isEmbedded ? replicator?.storage.findLoss() : duties.withLock { $0.directoryLoss }
+    configuration.isEmbedded ? replicator?.storage.detectDirectoryLoss() : duties.withLock { $0.directoryLoss }
   }
 
   func record(directoryLoss loss: EtcdError?) {
@@ -48,7 +48,7 @@ extension EtcdNode: StorageFailureSource {
       remedy: "move the file back. If it is gone and the node doesn't start, see `help recovery`")
     duties.withLock { duties in
       duties.failure = failure
-      duties.isReadOnly = false  // Otherwise, this failure would be reported as `isSinceStart`.
+      duties.isReadOnly = false  // Otherwise, this failure would be reported as `isReadOnlySinceStart`.
     }
   }
 
@@ -56,7 +56,7 @@ extension EtcdNode: StorageFailureSource {
   /// because its memory may be the last copy of the data.
   func fail(with error: EtcdError) {
     duties.withLock { $0.failure = error }
-    guard stateMachine.isSoleVoter, let loss = replicator?.storage.findLoss() else { return ended(error) }
+    guard stateMachine.isSoleVoter, let loss = replicator?.storage.detectDirectoryLoss() else { return ended(error) }
     logger.error("the member must restart to accept writes", metadata: ["cause": "\(error.cause ?? error.message)"])
     record(directoryLoss: loss)
   }

@@ -225,7 +225,7 @@ public final class EtcdNode: Sendable {
 
   /// Stops the node without transferring leadership, because its whole cluster is stopping. Writes a checkpoint only if
   /// the database file is missing, so that the shell exits quickly.
-  public func closeWithOthers() async { await close(savesCheckpoint: false) }
+  public func closeWithCluster() async { await close(savesCheckpoint: false) }
 
   private func close(savesCheckpoint: Bool) async {
     stateMachine.close()

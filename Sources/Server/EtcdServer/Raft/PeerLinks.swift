@@ -40,7 +40,7 @@ public struct SnapshotMessage: Sendable {
   /// Whether the sender also has keys in etcd's v2 store, which the checkpoint lacks.
   var hasV2Keys = false
   /// Whether the received file can be used as this member's checkpoint unchanged. Never true for a file from etcd.
-  public internal(set) var isFileExact = false
+  public internal(set) var isFileReusable = false
   /// The received file, if it is already synced to the data directory, so that it needn't be written again.
   public var syncedFile: TemporaryFile?
 

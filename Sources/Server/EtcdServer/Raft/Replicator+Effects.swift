@@ -154,7 +154,7 @@ extension Replicator.Worker {
   /// this member will lose. Embedded nodes are exempt, because their whole cluster shares one directory.
   private mutating func checkDirectory() throws(EtcdError) {
     if stateMachine.configuration.isEmbedded { return }
-    let loss = storage.findLoss()
+    let loss = storage.detectDirectoryLoss()
     if let loss, !stateMachine.isSoleVoter {
       // Warn against backups: a member that is restored alone would apply the log twice, and diverge from the others.
       throw EtcdError(

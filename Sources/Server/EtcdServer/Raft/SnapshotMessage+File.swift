@@ -25,14 +25,14 @@ extension SnapshotMessage {
     let v2Store = V2Store(of: head.snapshot)
     let membership = v2Store?.membership ?? fileContents.state.membership
     do throws(MembershipConflict) {
-      checkpoint.state.membership = try membership.following(metadata.confState)
+      checkpoint.state.membership = try membership.reconciled(with: metadata.confState)
     } catch {
       throw EtcdError(.dataLoss, "cannot use the snapshot", cause: "it \(error.what)")
     }
     self.init(message: message, checkpoint: checkpoint)
     hasV2Keys = v2Store?.hasClientContent ?? false
     // The file can be kept as it is if nothing was corrected above, and it has the checksums that etch writes.
-    isFileExact =
+    isFileReusable =
       fileContents.position == checkpoint.position && fileContents.state.membership == checkpoint.state.membership
       && (try? BoltReader(file).hasChecksums) == true
   }

@@ -43,7 +43,7 @@ extension AppliedEntry {
         excludesEtcd34 = request.hasClusterVersionSet || request.hasClusterMemberAttrSet
         announcesDowngrade = request.hasDowngradeInfoSet && request.downgradeInfoSet.enabled
         // etcd before 3.5 wrote passwords to its log in clear text.
-        if let command, command.hasClearPassword { self.command = try command.hashingPassword(hash) }
+        if let command, command.hasPlaintextPassword { self.command = try command.hashingPassword(hash) }
         caller = Caller(request.header)
         requestID = request.header.id
       } else {

@@ -442,13 +442,13 @@ extension StateMachine {
   }
 
   /// Returns checkpoints of the leases whose TTL exceeds `interval`, and postpones their renewals until
-  /// ``finish(_:)``.
+  /// ``finishLeaseCheckpoints(_:)``.
   func beginLeaseCheckpoints(every interval: Duration) -> [LeaseCheckpoint] {
     let now = now
     return core.withLock { $0.beginLeaseCheckpoints(every: interval, now: now) }
   }
 
-  func finish(_ checkpoints: [LeaseCheckpoint]) {
+  func finishLeaseCheckpoints(_ checkpoints: [LeaseCheckpoint]) {
     let renewals = core.withLock { core in
       checkpoints.flatMap { core.awaitingCheckpoint.removeValue(forKey: $0.id) ?? [] }
     }

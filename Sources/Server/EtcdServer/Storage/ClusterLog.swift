@@ -51,7 +51,7 @@ struct ClusterLog {
   mutating func add(_ entry: RaftEntry) {
     // A new leader may have replaced entries that were never committed.
     while let last = entries.last, last.index >= entry.index { entries.removeLast() }
-    if entry.index > snapshot.index, !entry.isAboutKeys { entries.append(entry) }
+    if entry.index > snapshot.index, !entry.isEmptyOrDataRequest { entries.append(entry) }
     guard entry.index <= position else { return }
     if let known = indices, entry.index > known.lowerBound, entry.index - 1 <= known.upperBound {
       indices = known.lowerBound...entry.index
@@ -110,9 +110,9 @@ struct ClusterLog {
     }
     let v2Members = v2Store?.membership
     var membersAtSnapshot = v2Members
-    if snapshot.hasConfState { membersAtSnapshot = try? v2Members?.following(snapshot.confState) }
+    if snapshot.hasConfState { membersAtSnapshot = try? v2Members?.reconciled(with: snapshot.confState) }
     guard let membersAtSnapshot else {  // Without a usable v2 store, fall back to the backend file's members.
-      return (try backend.membership.following(confState(knowing: backend.membership)), [])
+      return (try backend.membership.reconciled(with: confState(knowing: backend.membership)), [])
     }
     var state = ClusterState()
     state.membership = membersAtSnapshot
@@ -200,7 +200,7 @@ struct ClusterLog {
 
 extension RaftEntry {
   /// Whether the entry is empty or a request for keys, leases or alarms, which have protobuf field numbers 3 to 15.
-  package var isAboutKeys: Bool {
+  package var isEmptyOrDataRequest: Bool {
     guard type == .entryNormal else { return false }
     guard let tag = data.first else { return true }
     return (3...15).contains(tag >> 3)
@@ -213,7 +213,7 @@ extension RaftEntry {
   /// False for a leader's empty entry, and for the logins and alarm queries that every health check adds to the log.
   package var mayChangeState: Bool {
     let alarmField: UInt8 = 10
-    if isAboutKeys, let tag = data.first, tag >> 3 != alarmField { return true }
+    if isEmptyOrDataRequest, let tag = data.first, tag >> 3 != alarmField { return true }
     guard let decoded = try? AppliedEntry(self, hashingPasswordsWith: { _ in [] }) else { return true }
     switch decoded.command {
     case nil, .authenticate?: return false
@@ -227,7 +227,7 @@ extension RaftEntry {
   ///
   /// Reads of v2 don't count: each health check of a member with `--enable-v2` sends one.
   var misleadsEtcd: Bool {
-    if isAboutKeys { return false }
+    if isEmptyOrDataRequest { return false }
     if let v2Request { return (try? v2Request.command()) != nil }
     return type == .entryConfChange && (try? RaftConfChange(serializedBytes: data))?.type == .confChangeUpdateNode
   }

@@ -33,7 +33,7 @@ extension EtcdError {
   }
 }
 
-package func diskCall<Result>(
+package func mapDiskError<Result>(
   _ message: String, _ body: () throws(DiskError) -> Result
 ) throws(EtcdError) -> Result {
   do throws(DiskError) { return try body() } catch { throw EtcdError(message, error) }

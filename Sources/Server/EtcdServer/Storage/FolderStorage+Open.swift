@@ -40,7 +40,7 @@ extension FolderStorage {
     let ownWALDirectory = "\(folder)/member/wal"
     let walDirectory = walFolder ?? ownWALDirectory
     // Don't create a missing lock file yet, because an existing directory must stay unchanged.
-    var lock = try diskCall(message) { () throws(DiskError) in
+    var lock = try mapDiskError(message) { () throws(DiskError) in
       try disk.exists(lockPath(folder)) ? Self.lock(folder, on: disk) : nil
     }
     let hasLog = try holdsLog(walDirectory, message, on: disk)
@@ -71,7 +71,7 @@ extension FolderStorage {
       log = .recovered(recovered)
       brokenCopy = recovered.brokenCopy
     } else {
-      try diskCall(message) { () throws(DiskError) in
+      try mapDiskError(message) { () throws(DiskError) in
         try disk.createDirectory(snapshotDirectory(folder))
         if lock == nil { lock = try Self.lock(folder, on: disk) }
       }
@@ -82,7 +82,7 @@ extension FolderStorage {
     guard let storedIdentity = history.identity else {
       throw EtcdError(.dataLoss, message, cause: "the WAL in \(walDirectory) has no member ID")
     }
-    let v2Store = try diskCall(message) { () throws(DiskError) in try clusterLog.readV2Store(in: folder, on: disk) }
+    let v2Store = try mapDiskError(message) { () throws(DiskError) in try clusterLog.readV2Store(in: folder, on: disk) }
     if !dropsV2Keys, !V2Content(v2Store, clusterLog).isEmpty {
       var refusal = EtcdError.v2Keys(in: "the data folder \(folder)")
       refusal.plainMessage = EtcdError.v2Keys(in: "the data directory \(folder)").message
@@ -164,7 +164,7 @@ extension FolderStorage {
     _ folder: String, _ message: String, on disk: any Disk
   ) throws(EtcdError) -> (state: ClusterState, position: LogPosition, size: Int, voters: [UInt64]?)? {
     let path = checkpointPath(folder)
-    let opened = try diskCall(message) { () throws(DiskError) -> (any DiskFile)? in
+    let opened = try mapDiskError(message) { () throws(DiskError) -> (any DiskFile)? in
       guard try disk.exists(path) else { return nil }
       let file = try disk.open(path, .read)
       // etcd leaves an empty file if the disk is full. The log then has everything.

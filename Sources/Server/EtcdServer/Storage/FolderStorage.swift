@@ -118,7 +118,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     case .recovered(let recovered):
       let message = Self.openFailureMessage(folder)
       let snapshotDirectory = Self.snapshotDirectory(folder)
-      try diskCall(message) { () throws(DiskError) in
+      try mapDiskError(message) { () throws(DiskError) in
         if lock == nil { lock = try Self.lock(folder, on: disk) }
         try disk.createDirectory(snapshotDirectory)
         // Ignore errors, because a snapshot download may remove its temporary file at the same time.
@@ -169,7 +169,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     do throws(LogError) {
       let begun = runtime.now
       try writer.append(
-        records, nextIndex: nextIndex, mayBeginSegment: { findLoss() == nil },
+        records, nextIndex: nextIndex, mayBeginSegment: { detectDirectoryLoss() == nil },
         written: { metrics.logWrite.observe(runtime.now - begun) })
     } catch {
       throw recordFailure(
@@ -192,7 +192,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       remedy: "`etch --from-snapshot DATA-DIR` can still read and back up the keys. To write again, \(remedy)")
   }
 
-  public func findLoss() -> EtcdError? { disk.findLoss() }
+  public func detectDirectoryLoss() -> EtcdError? { disk.detectDirectoryLoss() }
   public var isCheckpointMissing: Bool { disk.isCheckpointMissing }
   public var logByteCount: Int { if case .open(let writer) = log { writer.byteCount } else { 0 } }
   public var lastCheckpoint: LastCheckpoint { checkpoints.last }

@@ -23,7 +23,7 @@ final class GuardedDisk: Disk {
   }
 
   /// The error for clients that write; nil if everything is in its place.
-  func findLoss() -> EtcdError? {
+  func detectDirectoryLoss() -> EtcdError? {
     guard let displaced = displacedPin else { return nil }
     return EtcdError(
       .failedPrecondition, StorageFailure.lostDirectory, cause: describe(displaced),

@@ -12,7 +12,7 @@ package struct MembershipConflict: Error {
 extension Membership {
   /// Returns this membership corrected by Raft's configuration, which decides who is a member and who votes. The
   /// members keep their names and URLs.
-  package func following(_ confState: RaftConfState) throws(MembershipConflict) -> Membership {
+  package func reconciled(with confState: RaftConfState) throws(MembershipConflict) -> Membership {
     var currentMembers: [Member] = []
     for id in confState.voters + confState.learners {
       guard var member = self[id] else {

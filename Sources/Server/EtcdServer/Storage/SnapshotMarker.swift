@@ -24,7 +24,7 @@ package struct SnapshotMarker {
   package var fileName: String { Self.fileName(of: position) }
 
   static func fileName(of position: LogPosition) -> String {
-    "\(position.term.inFileName)-\(position.index.inFileName)\(suffix)"
+    "\(position.term.paddedHex)-\(position.index.paddedHex)\(suffix)"
   }
 
   /// The file's content: a `snappb.Snapshot`, which wraps a `raftpb.Snapshot` (field 2) and its CRC-32C (field 1).

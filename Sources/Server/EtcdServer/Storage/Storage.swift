@@ -44,7 +44,7 @@ public protocol Storage: AnyObject, Sendable {
 
   /// The error for writes, if the directory was deleted, moved or replaced. Appends still succeed then, but the next
   /// start won't find them. May be called on any thread, and may wait for the disk.
-  func findLoss() -> EtcdError?
+  func detectDirectoryLoss() -> EtcdError?
 
   /// Whether the directory has lost only its checkpoint. The next start may be impossible until a new one is written.
   /// May be called on any thread, and may wait for the disk.

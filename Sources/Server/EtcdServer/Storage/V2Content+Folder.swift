@@ -6,7 +6,7 @@ extension V2Content {
   public init(ofFolder folder: String, walDirectory: String, on disk: any Disk = PosixDisk()) throws(EtcdError) {
     let message = "cannot check the data folder \(folder)"
     var log = try ClusterLog(reading: walDirectory, upTo: .max, on: disk, message)
-    let store = try diskCall(message) { () throws(DiskError) in try log.readV2Store(in: folder, on: disk) }
+    let store = try mapDiskError(message) { () throws(DiskError) in try log.readV2Store(in: folder, on: disk) }
     guard let store else {
       // The `.snap` file is missing or damaged, so search the whole log for v2 writes instead.
       // `upTo: 0` ignores all snapshot records, so that every entry is kept.

@@ -59,7 +59,7 @@ final class AsyncCall<Request: Message & Sendable, Response: Message & Sendable>
   func writable() { replies.resume() }
 
   /// Aborts the call, because waiting for a lock could delay the shutdown indefinitely.
-  func serverStops() { call.abort(GRPCStatus(.stopped)) }
+  func serverWillStop() { call.abort(GRPCStatus(.stopped)) }
 }
 
 /// Sends a stream's responses from a task, which waits while the client doesn't read.

@@ -35,5 +35,5 @@ final class HealthCall: OneRequestCall {
     }
   }
 
-  func serverStops() { call.abort(GRPCStatus(.stopped)) }
+  func serverWillStop() { call.abort(GRPCStatus(.stopped)) }
 }

@@ -44,5 +44,5 @@ final class KeepAliveCall: CallReceiver {
     if pendingCount == 0 { call.finish() }
   }
 
-  func serverStops() { call.abort(GRPCStatus(.stopped)) }
+  func serverWillStop() { call.abort(GRPCStatus(.stopped)) }
 }

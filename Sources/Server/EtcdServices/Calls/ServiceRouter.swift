@@ -11,14 +11,14 @@ import NIOCore
 public final class ServiceRouter: CallRouter {
   let node: EtcdNode
   let slowCalls: SlowCallLog?
-  private let certificatesNameUsers: Bool
+  private let usesClientCertAuth: Bool
 
-  /// - Parameter certificatesNameUsers: whether a client without a token is the user in the common name of its verified
+  /// - Parameter usesClientCertAuth: whether a client without a token is the user in the common name of its verified
   ///   certificate (etcd's `--client-cert-auth`).
-  public init(_ node: EtcdNode, certificatesNameUsers: Bool = false, slowCalls: SlowCallLog? = nil) {
+  public init(_ node: EtcdNode, usesClientCertAuth: Bool = false, slowCalls: SlowCallLog? = nil) {
     self.slowCalls = slowCalls
     self.node = node
-    self.certificatesNameUsers = certificatesNameUsers
+    self.usesClientCertAuth = usesClientCertAuth
   }
 
   public func open(_ call: ServerCall) -> (any CallReceiver)? {
@@ -31,7 +31,7 @@ public final class ServiceRouter: CallRouter {
   func caller(of call: ServerCall) throws(EtcdError) -> Caller {
     // Ignore the certificate of a call from the gateway, because it is the server's own.
     let isFromGateway = call.metadata("grpcgateway-accept") != nil
-    let commonName = certificatesNameUsers && !isFromGateway ? call.peer.certificate?.commonName : nil
+    let commonName = usesClientCertAuth && !isFromGateway ? call.peer.certificate?.commonName : nil
     return try node.caller(token: call.token, commonName: commonName)
   }
 

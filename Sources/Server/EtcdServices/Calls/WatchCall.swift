@@ -68,7 +68,7 @@ final class WatchCall: CallReceiver {
 
   func ended(_ status: GRPCStatus) { cancelAllWatches() }
 
-  func serverStops() { call.abort(GRPCStatus(.stopped)) }
+  func serverWillStop() { call.abort(GRPCStatus(.stopped)) }
 
   private func cancelAllWatches() {
     let open = watches.values

@@ -31,7 +31,7 @@ final class GatewayCall: CallTransport {
     let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
     answer.exchange.onClosed = { bound.value.ended(GRPCStatus(.cancelled, "context canceled")) }
     answer.exchange.onWritable = { bound.value.becameWritable() }
-    answer.exchange.onServerStops = { bound.value.serverStops() }
+    answer.exchange.onServerWillStop = { bound.value.serverWillStop() }
     guard call.open(router) else {
       return call.finish(GRPCStatus(.unimplemented, "unknown method \(method.name) for service \(method.service)"))
     }

@@ -90,7 +90,7 @@ struct MessageFromJSON {
     case .null: return 0
     case .string(let text) where goType != "uint8":  // Numbers may be quoted, except the elements of a byte array.
       // Only the quotes are removed. The text between them is parsed as JSON again.
-      let inner = try JSONScanner.only(text)
+      let inner = try JSONScanner.singleValue(text)
       if case .string = inner { throw JSONError(inner, into: goType) }
       return try integer(inner, Number.self, goType)
     case .number(let digits):

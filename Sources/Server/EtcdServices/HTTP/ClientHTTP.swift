@@ -18,7 +18,7 @@ public struct ClientHTTP: HTTPRouter {
     public var hostWhitelist: Set<String> = ["*"]
     public var hasGateway = true
     /// Whether certificates can identify gRPC clients: etcd's `--client-cert-auth`.
-    public var certificatesNameUsers = false
+    public var usesClientCertAuth = false
     /// True while the shell's seed script runs. The node serves clients, but is not reported as ready.
     public var isSeeding: @Sendable () -> Bool = { false }
 
@@ -56,7 +56,7 @@ public struct ClientHTTP: HTTPRouter {
       return Answer(exchange, headers: []).refuse(421, Self.unknownHost(host))
     }
     // As in etcd, refuse a gateway request whose certificate names a user, because the gateway would ignore that name.
-    if configuration.certificatesNameUsers, url.path.hasPrefix("/v3/"), node.isAuthEnabled,
+    if configuration.usesClientCertAuth, url.path.hasPrefix("/v3/"), node.isAuthEnabled,
       let certificate = request.peer.certificate, !certificate.commonName.isEmpty
     {
       return Answer(exchange, headers: []).refuse(400, Self.commonNameError)

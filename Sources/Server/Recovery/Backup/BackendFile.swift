@@ -10,7 +10,7 @@ struct BackendFile {
   let size: Int
 
   init(_ path: String, on disk: any Disk) throws(EtcdError) {
-    (file, size) = try diskCall(Backup.failure(path)) { () throws(DiskError) in
+    (file, size) = try mapDiskError(Backup.failure(path)) { () throws(DiskError) in
       let file = try disk.open(path, .read)
       return (file, try file.size())
     }
@@ -33,7 +33,7 @@ struct BackendFile {
   func uncheckedCheckpoint() throws(EtcdError) -> Checkpoint {
     var (checkpoint, reader) = try Checkpoint.read(file)
     if let confState = BackendConfState(in: reader),
-      let membership = try? checkpoint.state.membership.following(confState.raftConfState)
+      let membership = try? checkpoint.state.membership.reconciled(with: confState.raftConfState)
     {
       checkpoint.state.membership = membership
     }

@@ -48,7 +48,7 @@ public struct Backup: Sendable {
   ) throws(EtcdError) {
     let memory = MemoryDisk()  // `SnapshotRestore` reads a file, so write the state to one in memory.
     let name = "the copy"  // The file's name, as it appears in error messages.
-    let file = try diskCall("cannot restore \(name)") { () throws(DiskError) in try memory.open(name, .create) }
+    let file = try mapDiskError("cannot restore \(name)") { () throws(DiskError) in try memory.open(name, .create) }
     do throws(BoltError) {
       _ = try Checkpoint(state: state, position: LogPosition()).write(to: file)
     } catch {

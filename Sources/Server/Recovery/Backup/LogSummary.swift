@@ -30,7 +30,7 @@ extension RaftEntry {
   /// Whether the entry changes members or the cluster version. etcd 3.4 writes one at every start without advancing
   /// its database's position, so counting it would make a current database look outdated.
   fileprivate var isAboutMembers: Bool {
-    if isAboutKeys { return false }  // Avoids decoding the most common entries.
+    if isEmptyOrDataRequest { return false }  // Avoids decoding the most common entries.
     switch try? AppliedEntry(self, hashingPasswordsWith: { _ in [] }).command {
     case .membership?, .memberAttributes?, .clusterVersion?: return true
     default: return false

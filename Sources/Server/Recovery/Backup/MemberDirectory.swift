@@ -135,7 +135,8 @@ struct MemberDirectory {
 
   /// Empty for a directory that doesn't exist.
   private static func names(in folder: String, on disk: any Disk) throws(EtcdError) -> [String] {
-    try diskCall(Backup.failure(folder)) { () throws(DiskError) in try disk.exists(folder) ? disk.list(folder) : [] }
+    try mapDiskError(Backup.failure(folder)) { () throws(DiskError) in try disk.exists(folder) ? disk.list(folder) : []
+    }
   }
 }
 

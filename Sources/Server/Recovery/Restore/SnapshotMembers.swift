@@ -24,7 +24,7 @@ public struct SnapshotMembers {
       return
     }
     do {
-      members = try storedMembership.following(confState.raftConfState).members
+      members = try storedMembership.reconciled(with: confState.raftConfState).members
     } catch {
       throw EtcdError(
         .dataLoss, "cannot use the member list in \(path)", cause: "the snapshot \(error.what)",

@@ -62,7 +62,7 @@ extension SnapshotRestore {
     }
     guard (try? disk.exists(folder)) == true else { return nil }
     // The user may have named `member`, `member/wal` or `member/snap` instead of the data directory.
-    let database = PosixDisk.withoutLinks("\(folder)/db")
+    let database = PosixDisk.resolvingSymlinks("\(folder)/db")
     if FileLockProbe.belongsToRunningMember(database) { return database }
     return FileLockProbe.lockedFile(inMemberDirectory: folder) ?? FileLockProbe.lockedFile(inWALDirectory: folder)
   }
@@ -76,7 +76,7 @@ extension SnapshotRestore {
   /// Commands that move the directory's contents aside. The directory itself stays, because it may be a mount point,
   /// and the restored files inherit its owner.
   private func commandsToMoveAside(_ names: [String], on disk: any Disk) throws -> [SuggestedCommand] {
-    let directory = PosixDisk.withoutLinks(folder)
+    let directory = PosixDisk.resolvingSymlinks(folder)
     var destination = "\(directory).old"
     var number = 1
     while try disk.exists(destination) {

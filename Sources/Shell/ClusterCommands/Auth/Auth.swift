@@ -12,7 +12,7 @@ extension Command {
       root role if necessary.
       """,
     examples: ["user add root --new-user-password secret", "auth enable"], effects: .administers,
-    wordsMessage: "auth enable command does not accept any arguments",
+    arityMessage: "auth enable command does not accept any arguments",
     asking: questionBeforeEnabling
   ) { invocation in
     let etcd = invocation.etcd
@@ -48,7 +48,7 @@ extension Command {
   package static let authDisable = Command(
     "auth disable", group: .auth, summary: "Disables authentication and access control",
     examples: ["auth disable"], effects: .administers,
-    wordsMessage: "auth disable command does not accept any arguments",
+    arityMessage: "auth disable command does not accept any arguments",
     asking: { _ in "Any client will be able to read and write every key. Disable authentication?" }
   ) { invocation in
     _ = try await invocation.etcd.authDisable(AuthDisableRequest())
@@ -57,7 +57,7 @@ extension Command {
 
   package static let authStatus = Command(
     "auth status", group: .auth, summary: "Shows whether authentication is enabled", examples: ["auth status"],
-    output: .users, wordsMessage: "auth status command does not accept any arguments"
+    output: .users, arityMessage: "auth status command does not accept any arguments"
   ) { invocation in
     try await invocation.show(.authStatus(try await invocation.etcd.authStatus(AuthStatusRequest())))
   }

@@ -9,7 +9,7 @@ extension Command {
   package static let roleAdd = Command(
     "role add", group: .auth, summary: "Creates a role without permissions", parameters: [Parameter("role", .role)],
     flags: [existsOK], examples: ["role add app", "role add app --exists-ok"], effects: .administers,
-    output: .plain, wordsMessage: "role add command requires role name as its argument"
+    output: .plain, arityMessage: "role add command requires role name as its argument"
   ) { invocation in
     let name = invocation.words[0].text
     do {
@@ -24,7 +24,7 @@ extension Command {
     "role delete", group: .auth, summary: "Deletes a role and revokes it from all users",
     parameters: [Parameter("role", .role)],
     examples: ["role add app", "role delete app"], effects: .administers,
-    output: .plain, wordsMessage: "role delete command requires role name as its argument",
+    output: .plain, arityMessage: "role delete command requires role name as its argument",
     asking: { "All users with the role \($0.words[0].shown) will lose its permissions. Delete the role?" }
   ) { invocation in
     let name = invocation.words[0].text
@@ -36,7 +36,7 @@ extension Command {
     "role get", group: .auth, summary: "Shows the keys that a role may read and write",
     parameters: [Parameter("role", .role)],
     examples: ["role add app", "role grant-permission app read /app/ --prefix", "role get app"],
-    output: .plain, wordsMessage: "role get command requires role name as its argument"
+    output: .plain, arityMessage: "role get command requires role name as its argument"
   ) { invocation in
     let name = invocation.words[0].text
     try await invocation.show(.roleGet(name: name, try await invocation.etcd.roleGet(.with { $0.role = name })))
@@ -44,7 +44,7 @@ extension Command {
 
   package static let roleList = Command(
     "role list", group: .auth, summary: "Lists the names of the roles", examples: ["role list"],
-    output: .plain, wordsMessage: "role list command requires no arguments"
+    output: .plain, arityMessage: "role list command requires no arguments"
   ) { invocation in
     let response = try await invocation.etcd.roleList(AuthRoleListRequest())
     try await invocation.show(.roleList(response))
@@ -68,7 +68,7 @@ extension Command {
       """,
     examples: ["role add app", "role grant-permission app readwrite /app/ --prefix"], effects: .administers,
     output: .plain,
-    wordsMessage: "role grant command requires role name, permission type, and key [endkey] as its argument",
+    arityMessage: "role grant command requires role name, permission type, and key [endkey] as its argument",
     options: GrantOptions.self
   ) { options, invocation in
     let name = invocation.words[0].text
@@ -95,7 +95,7 @@ extension Command {
     examples: [
       "role add app", "role grant-permission app read /app/ --prefix", "role revoke-permission app /app/ --prefix",
     ], effects: .administers,
-    output: .plain, wordsMessage: "role revoke-permission command requires role name and key [endkey] as its argument",
+    output: .plain, arityMessage: "role revoke-permission command requires role name and key [endkey] as its argument",
     asking: { "All users with the role \($0.words[0].shown) will lose this permission. Revoke it?" },
     options: PermissionScope.self
   ) { scope, invocation in

@@ -24,7 +24,7 @@ extension Command {
       `printf 'pw\\npw\\n' | etch user add alice`.
       """,
     examples: ["user add alice --new-user-password secret", "user add robot --no-password"], effects: .administers,
-    output: .plain, wordsMessage: "user add command requires user name as its argument",
+    output: .plain, arityMessage: "user add command requires user name as its argument",
     options: UserAddOptions.self
   ) { options, invocation in
     var request = options.request
@@ -42,7 +42,7 @@ extension Command {
   package static let userDelete = Command(
     "user delete", group: .auth, summary: "Deletes a user", parameters: [Parameter("name", .user)],
     examples: ["user add alice --no-password", "user delete alice"], effects: .administers,
-    output: .plain, wordsMessage: "user delete command requires user name as its argument",
+    output: .plain, arityMessage: "user delete command requires user name as its argument",
     asking: { "Clients that log in as \($0.words[0].shown) will be locked out. Permanently delete the user?" }
   ) { invocation in
     let name = invocation.words[0].text
@@ -56,7 +56,7 @@ extension Command {
     "user get", group: .auth, summary: "Shows the roles of a user", parameters: [Parameter("name", .user)],
     flags: [isDetailed],
     examples: ["user add alice --no-password", "user get alice --detail"],
-    output: .plain, wordsMessage: "user get command requires user name as its argument"
+    output: .plain, arityMessage: "user get command requires user name as its argument"
   ) { invocation in
     let isDetailed = invocation[isDetailed]
     let name = invocation.words[0].text
@@ -72,7 +72,7 @@ extension Command {
 
   package static let userList = Command(
     "user list", group: .auth, summary: "Lists the names of the users", examples: ["user list"],
-    output: .users, wordsMessage: "user list command requires no arguments"
+    output: .users, arityMessage: "user list command requires no arguments"
   ) { invocation in
     let response = try await invocation.etcd.userList(AuthUserListRequest())
     try await invocation.show(.userList(response))
@@ -87,7 +87,7 @@ extension Command {
       input.
       """,
     examples: ["user passwd alice"], effects: .administers,
-    output: .plain, wordsMessage: "user passwd command requires user name as its argument",
+    output: .plain, arityMessage: "user passwd command requires user name as its argument",
     asking: { invocation in
       // Without the flag, the user types the new password twice, which serves as confirmation.
       invocation.isGiven(newPassword)
@@ -114,7 +114,7 @@ extension Command {
     "user grant-role", group: .auth, summary: "Grants a role to a user",
     parameters: [Parameter("name", .user), Parameter("role", .role)],
     examples: ["user add alice --no-password", "role add app", "user grant-role alice app"], effects: .administers,
-    output: .plain, wordsMessage: "user grant command requires user name and role name as its argument"
+    output: .plain, arityMessage: "user grant command requires user name and role name as its argument"
   ) { invocation in
     let user = invocation.words[0].text
     let role = invocation.words[1].text
@@ -132,7 +132,7 @@ extension Command {
     examples: [
       "user add alice --no-password", "role add app", "user grant-role alice app", "user revoke-role alice app",
     ], effects: .administers, output: .plain,
-    wordsMessage: "user revoke-role requires user name and role name as its argument",
+    arityMessage: "user revoke-role requires user name and role name as its argument",
     asking: {
       "The user \($0.words[0].shown) will lose the permissions of the role \($0.words[1].shown). Revoke the role?"
     }
@@ -200,7 +200,7 @@ private struct PasswordReader {
     var word = Word(String(text), line: input.lineNumber)
     // In a script, mark the word as a template, so that `filled` expands its variables.
     if input.scriptName != nil { word.template = .text }
-    guard let password = try? session.filled(word) else {
+    guard let password = try? session.expandingVariables(in: word) else {
       // The original error is discarded, because it would reveal the password.
       throw ShellError.badArguments(
         "the password refers to an undefined variable", remedy: "write \\$ to include a literal $ in the password",

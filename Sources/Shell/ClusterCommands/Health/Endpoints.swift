@@ -86,7 +86,7 @@ extension Command {
     // Warn if the hashes cover different revisions, so that nobody replaces a healthy member over a differing hash.
     let firstRevisions = Set(hashes.map(\.hash.compactRevision))
     let lastRevisions = revision == 0 ? Set(hashes.map(\.hash.header.revision)) : [revision]
-    if firstRevisions.count > 1 || lastRevisions.count > 1, invocation.session.conventions.warnsOfUnlikeHashes {
+    if firstRevisions.count > 1 || lastRevisions.count > 1, invocation.session.conventions.warnsOfIncomparableHashes {
       let advice = revision == 0 ? "specify a revision with --rev" : "omit --rev, or specify a later revision"
       try invocation.warn("these hashes cover different revisions, so they can't be compared; \(advice)")
     }

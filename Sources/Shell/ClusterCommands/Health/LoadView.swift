@@ -123,7 +123,7 @@ struct LoadView: ScreenView {
     let condition = activity.condition
     let figures: [Records.Field] = [
       .text(text(activity.writes)), .text(text(activity.reads)),
-      activity.sent.map { .size(Int64(figure: $0)) } ?? .nothing, activity.watches.map { .count($0) } ?? .nothing,
+      activity.sent.map { .size(Int64(saturating: $0)) } ?? .nothing, activity.watches.map { .count($0) } ?? .nothing,
       .text(text(activity.syncTime)), .number(activity.lag), activity.probe.size.map { .size($0) } ?? .nothing,
     ]
     let member = [condition.field(activity.probe.name), condition.leaderField(isLeader: activity.isLeader)]

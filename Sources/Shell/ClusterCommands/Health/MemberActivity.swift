@@ -89,14 +89,14 @@ struct MemberActivity: Sendable {
     func field(_ number: Double?) -> Records.Field { number.map { .decimal($0) } ?? .nothing }
     return [
       .text(probe.endpoint), isLeader.map { .flag($0) } ?? .nothing, field(writes), field(reads),
-      watches.map { .count($0) } ?? .nothing, field(syncTime), sent.map { .size(Int64(figure: $0)) } ?? .nothing,
+      watches.map { .count($0) } ?? .nothing, field(syncTime), sent.map { .size(Int64(saturating: $0)) } ?? .nothing,
       probe.size.map { .size($0) } ?? .nothing,
     ]
   }
 }
 
 extension [MemberActivity] {
-  var sortedByName: [MemberActivity] { sorted { $0.probe.name.isListed(before: $1.probe.name) } }
+  var sortedByName: [MemberActivity] { sorted { $0.probe.name.sortsNaturally(before: $1.probe.name) } }
 }
 
 extension Diagnosis {

@@ -4,7 +4,7 @@ import ShellCore
 extension Command {
   package static let alarmList = Command(
     "alarm list", group: .maintenance, summary: "Lists the active alarms", examples: ["alarm list"],
-    output: .plain, wordsMessage: "alarm list command accepts no arguments"
+    output: .plain, arityMessage: "alarm list command accepts no arguments"
   ) { invocation in
     let response = try await invocation.etcd.alarm(.with { $0.action = .get })
     try await invocation.show(.alarm(response))
@@ -14,7 +14,7 @@ extension Command {
   package static let alarmDisarm = Command(
     "alarm disarm", group: .maintenance, summary: "Clears all active alarms", examples: ["alarm disarm"],
     effects: [.administers, .maintains],
-    output: .plain, wordsMessage: "alarm disarm command accepts no arguments",
+    output: .plain, arityMessage: "alarm disarm command accepts no arguments",
     asking: { invocation in
       // NOSPACE needs no confirmation: etcd raises it again if the database is still full.
       let raised = try await invocation.etcd.alarm(.with { $0.action = .get }).alarms

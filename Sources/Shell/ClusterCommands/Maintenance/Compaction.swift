@@ -17,7 +17,7 @@ extension Command {
       are not affected. At the interactive prompt, etch asks for confirmation.
       """,
     examples: ["put /app/port 8080", "compaction 2"], effects: [.administers, .maintains],
-    wordsMessage: "compaction command needs 1 argument",
+    arityMessage: "compaction command needs 1 argument",
     asking: { invocation in
       let revision = invocation.integer(at: 0)
       // etcd refuses a revision that hasn't happened yet, so there is nothing to ask.

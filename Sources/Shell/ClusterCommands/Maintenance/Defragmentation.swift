@@ -45,14 +45,16 @@ extension Command {
         "Use `etcdutl defrag` instead. The --data-dir is going to be decomissioned in v3.6.")
       do {
         let backend = try await OfflineBackend(directory: directory, until: invocation.lockDeadline)
-        let (before, after) = try await invocation.accountingForSignals { try backend.rewrite() }
+        let (before, after) = try await invocation.cancellingOnSignal { try backend.rewrite() }
         invocation.reportRow(["folder": .text(directory), "size_before": .count(before), "size": .count(after)]) {
           // As text, the result goes to standard error instead.
         }
         return invocation.console.writeErrorLine(
           "finished defragmenting directory \(directory) from \(sizeText(Int64(before))) to \(sizeText(Int64(after)))")
       } catch {
-        var failure = ShellError(ofFile: error).rewording { "Failed to defragment etcd data[\(directory)] (\($0))" }
+        var failure = ShellError(etcdutlError: error).rewording {
+          "Failed to defragment etcd data[\(directory)] (\($0))"
+        }
         if case .locked = (error as? DiskError)?.reason {
           failure.remedy = "stop the member first, or omit --data-dir to defragment it while it is running"
         }

@@ -16,7 +16,7 @@ extension Command {
       Checks the target version without changing anything. A cluster can be downgraded by only one minor version, for
       example from 3.7 to 3.6. A cluster cannot be downgraded if any member runs the etch server instead of etcd.
       """,
-    examples: ["downgrade validate 3.5"], output: .memberChange, wordsMessage: noVersion
+    examples: ["downgrade validate 3.5"], output: .memberChange, arityMessage: noVersion
   ) { try await downgrade(.validate, $0) }
 
   package static let downgradeEnable = Command(
@@ -30,7 +30,7 @@ extension Command {
       members one at a time with the older etcd binary. The downgrade is complete when all members run the older
       version.
       """,
-    examples: ["downgrade enable 3.5"], effects: .administers, output: .memberChange, wordsMessage: noVersion,
+    examples: ["downgrade enable 3.5"], effects: .administers, output: .memberChange, arityMessage: noVersion,
     asking: { _ in "Every member will convert its data to the older version's storage format. Start the downgrade?" }
   ) { try await downgrade(.enable, $0) }
 

@@ -100,13 +100,13 @@ private struct SpaceFix {
     let newSize = sizeText(after.largestDatabaseSize)
     let sizeChange = "the database size was \(oldSize) and is now \(newSize)"
     if let fullest = after.fullest, let quotaUsage = fullest.quotaUsage, quotaUsage >= Limits.quotaCritical {
-      let percent = Int64(figure: quotaUsage * 100)
+      let percent = Int64(saturating: quotaUsage * 100)
       var cause = sizeChange
       if after.isRaised(.nospace) { cause += "; the alarm was not disarmed, because etcd would raise it again" }
       throw ShellError(
         "the database of \(fullest.name) still takes \(percent)% of its quota",
         plainly: "the database of \(fullest.name) still uses \(percent)% of its quota",
-        cause: cause, remedy: SpaceRepair.remedyAfterwards(after))
+        cause: cause, remedy: SpaceRepair.remedyIfStillFull(after))
     }
     try await disarm(through: operation.etcd)
     try await checkWritesWork(after, through: operation.etcd)
@@ -198,7 +198,7 @@ private struct SpaceFix {
       _ = try await etcd.txn(trial)
     } catch {
       var error = error
-      if error.is(.noSpace) { error = error.explained(remedy: SpaceRepair.remedyAfterwards(cluster)) }
+      if error.is(.noSpace) { error = error.explained(remedy: SpaceRepair.remedyIfStillFull(cluster)) }
       throw ShellError(
         "writes still fail: \(error.message)", cause: error.cause, remedy: error.remedy, run: error.commands)
     }

@@ -14,7 +14,7 @@ extension GuidedRestore {
     var snapshotMembers = session.localNodes.storedMembers(in: restore.snapshot)
     // Contact the snapshot's members only if this machine is one of them. It may be from an unrelated cluster.
     if !installation.hasAddress(among: snapshotMembers.flatMap(\.peerUrls)) { snapshotMembers = [] }
-    let servers = await session.connection.serversOfThisMachine(
+    let servers = await session.connection.probeConfiguredMembers(
       including: snapshotMembers, reportingTo: invocation.console)
     let restoredID = clusterID
     let oldServers = servers.filter { server in

@@ -105,7 +105,7 @@ extension GuidedRestore {
   }
 
   private var stepsForNewDirectories: [ManualStep] {
-    let directory = PosixDisk.withoutLinks(restore.folder)
+    let directory = PosixDisk.resolvingSymlinks(restore.folder)
     let servers = hasKubernetesData ? "Kubernetes API servers and old members" : "old members"
     var steps = [ManualStep(text: "Stop any \(servers) that are still running.")]
     for member in otherMembers {

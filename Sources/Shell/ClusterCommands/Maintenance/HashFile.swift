@@ -25,7 +25,7 @@ extension Command {
       let hash = try invocation.session.localNodes.hash(path, try invocation.count(revision))
       try await invocation.show(.fileHash(hash))
     } catch {
-      throw ShellError(ofFile: error)
+      throw ShellError(etcdutlError: error)
     }
   }
 }

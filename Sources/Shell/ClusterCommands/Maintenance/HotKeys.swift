@@ -80,7 +80,7 @@ struct RecentChanges {
 
   /// Counts the changes from `first` to `last`. If `first` was compacted, returns the oldest remaining revision.
   private mutating func countChanges(from etcd: any Etcd) async throws -> Int64? {
-    let end = try await Replay(range: .all, etcd: etcd, known: last, last: last).run(from: first) { entry in
+    let end = try await Replay(range: .all, etcd: etcd, knownEvent: last, last: last).run(from: first) { entry in
       let key = Array(entry.kv.key)
       changes[key, default: (0, 0)].count += 1
       changes[key]!.size += entry.kv.value.count

@@ -25,7 +25,7 @@ extension Command {
       """,
     examples: ["make-mirror 10.0.0.9:2379 --prefix /app/ --dest-prefix /copy/"],
     effects: [.administers, .maintains, .keepsRunning],
-    wordsMessage: "make-mirror takes one destination argument",
+    arityMessage: "make-mirror takes one destination argument",
     asking: { "Mirroring overwrites keys at \($0.words[0].shown) and cannot be undone. Continue?" },
     options: MirrorOptions.self
   ) { options, invocation in
@@ -51,7 +51,7 @@ extension Command {
 
 private func openDestination(at endpoints: [String], _ invocation: Invocation) async throws -> any Etcd {
   let session = invocation.session
-  var connection = session.connection.withoutCredentials()
+  var connection = session.connection.keepingOnlyTimeoutsAndReporting()
   connection.endpoints = endpoints
   connection.certificateFile = invocation.given(MirrorFlags.certificateFile)
   connection.keyFile = invocation.given(MirrorFlags.keyFile)

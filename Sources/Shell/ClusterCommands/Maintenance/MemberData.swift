@@ -49,7 +49,7 @@ struct MemberData {
 
   /// Whether `directory` is the parent of `path`. Users often type /var/lib/etcd for Debian's /var/lib/etcd/default.
   func isDirectChild(of directory: String) -> Bool {
-    PosixDisk.folder(of: PosixDisk.withoutLinks(path)) == PosixDisk.withoutLinks(directory)
+    PosixDisk.folder(of: PosixDisk.resolvingSymlinks(path)) == PosixDisk.resolvingSymlinks(directory)
   }
 
   private func oldPath(_ number: Int) -> String {
@@ -65,7 +65,7 @@ struct MemberData {
   /// Whether a server uses the directory. Processes are checked too, because the locked files may have been moved.
   var isInUse: Bool {
     FileLockProbe.lockedFile(inMemberDirectory: memberPath) != nil
-      || ProcessDirectory.hasMember(using: PosixDisk.withoutLinks(path), named: installation?.name)
+      || ProcessDirectory.hasMember(using: PosixDisk.resolvingSymlinks(path), named: installation?.name)
   }
 
   func refusal(_ cause: String, remedy: String, run commands: [SuggestedCommand] = []) -> ShellError {
@@ -143,14 +143,14 @@ struct MemberData {
       let user = (getpwnam(name) ?? uid_t(name).flatMap(getpwuid))?.pointee
     else { return }
     // Follow a symbolic link only for the data directory itself. One inside it could redirect root's `chown`.
-    let target = directory == path ? PosixDisk.withoutLinks(path) : directory
+    let target = directory == path ? PosixDisk.resolvingSymlinks(path) : directory
     if lchown(target, user.pw_uid, user.pw_gid) != 0 { throw DiskError(.create, directory, errno: errno) }
   }
 }
 
 extension Installation {
   func hasDataDirectory(_ path: String) -> Bool {
-    func components(_ path: String) -> [Substring] { PosixDisk.withoutLinks(path).split(separator: "/") }
+    func components(_ path: String) -> [Substring] { PosixDisk.resolvingSymlinks(path).split(separator: "/") }
     return dataDirectory.map(components) == components(path)
   }
 }

@@ -28,12 +28,12 @@ extension Command {
       let backend = try await OfflineBackend(directory: options.directory, until: invocation.lockDeadline)
       let migration = StorageMigration(meta: try backend.meta())
       let meta = try migration.migratedMeta(to: options.target, isForced: invocation[isForced])
-      if let meta { _ = try await invocation.accountingForSignals { try backend.rewrite(newMeta: meta) } }
+      if let meta { _ = try await invocation.cancellingOnSignal { try backend.rewrite(newMeta: meta) } }
       invocation.report(["folder": .text(options.directory), "version": .text(typed), "changed": .flag(meta != nil)]) {}
       invocation.console.writeErrorLine(
         "\(options.directory) \(meta == nil ? "already has" : "now has") the storage format of etcd \(typed)")
     } catch {
-      throw ShellError(ofFile: error)
+      throw ShellError(etcdutlError: error)
     }
   }
 }

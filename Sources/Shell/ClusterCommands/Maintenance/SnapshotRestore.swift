@@ -31,11 +31,11 @@ extension Command {
       """,
     examples: ["snapshot save backup.db", "snapshot restore backup.db --member default --data-dir restored.etcd"],
     effects: .writesFiles, except: { .writesFiles.when($0.flags[RestoreFlags.dryRun]) }, place: .offline,
-    wordsMessage: "snapshot restore requires exactly one argument",
+    arityMessage: "snapshot restore requires exactly one argument",
     optionsType: RestoreOptions.self
   ) { invocation in
     let installation = await invocation.session.connection.installationOnThisMachine()
-    try await invocation.accountingForSignals { try await restoreSnapshot(on: installation, invocation) }
+    try await invocation.cancellingOnSignal { try await restoreSnapshot(on: installation, invocation) }
   }
 }
 
@@ -252,11 +252,11 @@ private func initialMembers(_ name: String, _ arguments: some Arguments) throws(
   var flagBeingChecked = RestoreFlags.peerURLs
   do throws(EtcdError) {
     let advertised = arguments[RestoreFlags.peerURLs].split(separator: ",", omittingEmptySubsequences: false)
-    var ownURLs = try EtcdURL.ofMember(advertised)
+    var ownURLs = try EtcdURL.peerURLs(advertised)
     flagBeingChecked = RestoreFlags.cluster
     let cluster = try InitialCluster(arguments[RestoreFlags.cluster])
     if isGuided, let member = cluster.initialMembers.first(where: { $0.name == name }) {
-      ownURLs = try EtcdURL.ofMember(member.peerURLs)
+      ownURLs = try EtcdURL.peerURLs(member.peerURLs)
     }
     try cluster.check(name, advertising: ownURLs)
     return cluster.initialMembers

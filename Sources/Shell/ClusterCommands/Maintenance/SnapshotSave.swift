@@ -22,7 +22,7 @@ extension Command {
       first.
       """,
     examples: ["snapshot save backup.db"], effects: [.backsUp, .writesFiles],
-    wordsMessage: "snapshot save expects one argument"
+    arityMessage: "snapshot save expects one argument"
   ) { invocation in
     let path = invocation.words[0].text
     // Treat /dev/stdout like `-` instead of replacing it with a new file, because other processes may write to it too.
@@ -72,7 +72,7 @@ extension Command {
         version = try await SnapshotFile.receive(stream, device.write)
       } else {
         let file = SnapshotFile(path: path)
-        version = try await invocation.accountingForSignals { try await file.write(stream) }
+        version = try await invocation.cancellingOnSignal { try await file.write(stream) }
         savedFile = file
       }
     } catch {

@@ -15,7 +15,7 @@ extension Command {
       not match. It does not need a running server. At a terminal, it also lists the members in the snapshot.
       """,
     examples: ["snapshot save backup.db", "snapshot status backup.db"], output: .endpoints, place: .offline,
-    wordsMessage: "snapshot status requires exactly one argument"
+    arityMessage: "snapshot status requires exactly one argument"
   ) { invocation in
     let path = invocation.words[0].text
     invocation.informOfMoveToEtcdutl("Deprecated: Use `etcdutl snapshot status` instead.")

@@ -42,7 +42,7 @@ struct MemberAddition {
         $0.isLearner = options.isLearner
       })
     session.node.lab?.name(response.member.id, name)
-    session.nameMember(response.member.id, name)
+    session.recordAddedMember(response.member.id, name)
     try await invocation.show(.memberAdd(response)) { try await showSettings(of: name, at: urls, response) }
     if !isSecondVoter { warnOfLostQuorum(response, added: name) }
   }

@@ -63,7 +63,7 @@ extension Command {
       --dry-run and --wait-timeout can only be used with --wait.
       """,
     examples: ["member add node-b http://10.0.0.2:2380", "member add node-b --peer-urls http://10.0.0.2:2380"],
-    effects: .administers, output: .memberChange, wordsMessage: "member name not provided",
+    effects: .administers, output: .memberChange, arityMessage: "member name not provided",
     options: MemberAddOptions.self
   ) { options, invocation in
     if options.waits { return try await MemberReplacement.add(options, for: invocation) }
@@ -79,7 +79,7 @@ extension Command {
       pass --yes.
       """,
     examples: ["member remove node-b"], effects: .administers, output: .memberChange,
-    wordsMessage: "member ID is not provided"
+    arityMessage: "member ID is not provided"
   ) { invocation in
     let id = try await invocation.member(at: 0)
     try await invocation.show(.memberRemove(id: id, try await MemberRemoval(of: id, for: invocation).run()))
@@ -93,7 +93,7 @@ extension Command {
       Specify the member by name or ID. Pass the new peer URLs as the second argument or with --peer-urls.
       """,
     examples: ["member update node-b --peer-urls http://10.0.0.3:2380"], effects: .administers,
-    output: .memberChange, wordsMessage: "member ID is not provided",
+    output: .memberChange, arityMessage: "member ID is not provided",
     asking: { invocation in
       let urls = try invocation.peerURLs().joined(separator: ",")
       let name = invocation.words[0].shown
@@ -122,7 +122,7 @@ extension Command {
       Specify the learner by name or ID. The learner must have caught up with the leader.
       """,
     examples: ["member promote node-b"], effects: .administers, output: .memberChange,
-    wordsMessage: "member ID is not provided"
+    arityMessage: "member ID is not provided"
   ) { invocation in
     let id = try await invocation.member(at: 0)
     invocation.informIfDistributionManagesMembers()
@@ -136,7 +136,7 @@ extension Command {
       Specify the new leader by name or ID.
       """,
     examples: ["move-leader node-b"], effects: .administers, output: .memberChange,
-    wordsMessage: "move-leader command needs 1 argument"
+    arityMessage: "move-leader command needs 1 argument"
   ) { invocation in
     let target = try await invocation.member(at: 0)
     if invocation.session.conventions.helpsWithMembers {
@@ -280,7 +280,7 @@ extension Arguments {
   /// Checks a member's addresses, and returns them as typed.
   package func peerURLs(_ urlList: String, from word: Word) throws(ShellError) -> [String] {
     let urls = urlList.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
-    do throws(EtcdError) { _ = try EtcdURL.ofMember(urls) } catch {
+    do throws(EtcdError) { _ = try EtcdURL.peerURLs(urls) } catch {
       throw ShellError(error.message, plainly: error.plainMessage, remedy: error.remedy, run: error.commands, at: word)
     }
     return urls

@@ -24,7 +24,7 @@ extension Installation {
     settings = file.flags.merging(file.flagsFromVariables) { flag, _ in flag }
     // Record which settings come from other files: the flags if the settings file holds variables, and vice versa.
     let takesVariables = [.variables, .unitVariables].contains(settingsFile?.syntax)
-    settingsElsewhere = Set(takesVariables ? file.flags.keys : file.flagsFromVariables.keys)
+    settingsInOtherSyntax = Set(takesVariables ? file.flags.keys : file.flagsFromVariables.keys)
     joinsExistingCluster = file[etcdFlag: "initial-cluster-state"] == "existing"
     isPodStopped = location.runningPath != nil
     forcesNewCluster = file[etcdFlag: "force-new-cluster"].flatMap(GoValue.bool) == true

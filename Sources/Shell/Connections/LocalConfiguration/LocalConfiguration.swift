@@ -96,7 +96,7 @@ package struct LocalConfiguration: Sendable, Equatable {
     if let caFile { ca = try await files.file(at: caFile, overridingFlags: "--cacert") }
     if let serverFile, let server = try? await files.file(at: serverFile, overridingFlags: "--endpoints").certificate {
       // Prefer the first URL for which the server's certificate is valid or not needed.
-      let url = cluster.memberURLs.first { Self.isPlaintext($0) || server.names((try? EtcdURL($0).host) ?? "") }
+      let url = cluster.memberURLs.first { Self.isPlaintext($0) || server.matches(host: (try? EtcdURL($0).host) ?? "") }
       if let url { endpoints = [url] }
     }
     // Select the first key pair that allows client authentication. If it has expired, look for a valid replacement.

@@ -24,7 +24,7 @@ extension ScriptReader {
   func hasClientLines(_ table: CommandTable) async -> Bool {
     guard let copy = makeCopy() else { return false }
     while !Task.isCancelled {
-      copy.takeLinesAtHand { !Self.mayNameClient($0) }  // Quickly skips the buffered lines that can't match.
+      copy.takeBufferedLines { !Self.mayNameClient($0) }  // Quickly skips the buffered lines that can't match.
       guard let line = try? await copy.nextLine(prompt: "") else { break }
       guard line.withUnsafeBytes(Self.mayNameClient) else { continue }
       let isCommentOrShellLine = "#!".utf8.contains(line.trimmed.first ?? 0)

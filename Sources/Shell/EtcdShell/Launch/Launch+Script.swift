@@ -85,13 +85,13 @@ extension Launch {
         "invalid variable name \"\(Quoting.shown(Array(bytes)))\" for -v",
         remedy: "use letters, digits and underscores, as in `-v env=prod`")
     }
-    if bytes.count < text.count { return variables.give(Array(text[(bytes.count + 1)...]), as: name) }
+    if bytes.count < text.count { return variables.setParameter(Array(text[(bytes.count + 1)...]), as: name) }
     guard let value = environment[name] else {
       throw .badArguments(
         "-v \(name): the environment variable \(name) is not set",
         remedy: "export the variable, or pass -v \(name)=VALUE")
     }
-    variables.give(Array(value.utf8), as: name)
+    variables.setParameter(Array(value.utf8), as: name)
   }
 }
 

@@ -92,7 +92,7 @@ struct ScriptCheck {
       mistakes.append(error)
     }
     let certainMistake = mistakes.first { mistake in
-      guard let error = mistake as? ShellError, !line.isCertain(error) else { return true }
+      guard let error = mistake as? ShellError, !line.failsForAnyValues(with: error) else { return true }
       // Ignore an error that the placeholder for a `let` result may have caused.
       return !placeholderWords.contains { error.line == nil || ($0.line, $0.column) == (error.line, error.column) }
     }
@@ -106,7 +106,7 @@ struct ScriptCheck {
     let skippedSteps = session.script.skippedSteps
     defer { for layer in layers { session.script.skippedSteps.add(layer, session.variables) } }
     let isAssigned = layers.dropLast().contains { $0.command.syntax == .assignment }
-    for layer in layers { try Guards(of: session).checkForm(of: layer, isKept: isAssigned) }
+    for layer in layers { try Guards(of: session).checkForm(of: layer, isCaptured: isAssigned) }
     // A file can't be checked if an earlier line may create it, its name may have a placeholder, or it may be a pipe.
     let files = layers.flatMap(\.filesToRead)
     let isFileUnknown =
@@ -159,7 +159,7 @@ extension Session {
     let variables = variables
     return settings.expanded(statement.words).filter { word in
       var word = word
-      word.openTemplate()
+      word.enableTemplateVariables()
       return word.references.contains { variables.values[$0.name] != nil && !variables.parameters.contains($0.name) }
     }
   }

@@ -83,11 +83,11 @@ struct ScriptPreflight {
     }
     defer { session.assignPlaceholder(for: line) }
     // Stop without an error if the placeholder for a `let` result may be what makes the line invalid.
-    if usesResults, case .failure(let error) = line.command, !line.isCertain(error) { return stop() }
+    if usesResults, case .failure(let error) = line.command, !line.failsForAnyValues(with: error) { return stop() }
     guard try await runbook.admit(line, of: kind) else { return }
     do {
       let parsed = try session.review(line)
-      try Guards(of: session).checkForm(of: parsed, isKept: false)
+      try Guards(of: session).checkForm(of: parsed, isCaptured: false)
       for layer in parsed.layers { try await track(layer, isPasted: isPastedClientLine, usesResults: usesResults) }
       if !usesResults, isPastedClientLine || isAtTopLevel { try checkOptions(of: parsed) }
     } catch {

@@ -59,7 +59,7 @@ extension Session.Node {
     let hasFailed = etcd.embeddedStorageFailures.contains { failure in
       // A cluster tolerates one node's storage failure, so only a lost database counts there.
       if lab != nil { return failure.error.is(.lostDatabase) }
-      return failure.needsRestart && !failure.isSinceStart
+      return failure.needsRestart && !failure.isReadOnlySinceStart
     }
     return hasFailed ? ExitStatus.io : status
   }

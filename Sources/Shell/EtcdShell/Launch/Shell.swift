@@ -99,7 +99,7 @@ public struct Shell: Sendable {
           onlyChecksHealth: launch.command?.command.effects.contains(.judgesHealth) == true,
           storedMembers: localNodes.storedMembers, reportingTo: console)
       }
-      if launch.opensPrompt { launch.connection = launch.connection.followingMembers() }
+      if launch.opensPrompt { launch.connection = launch.connection.forInteractiveSession() }
     }
     var node = try await open(&launch, console)
     if launch.embedded.listens, let note = noteOnServerVariables(in: environment) { node.warnings.append(note) }

@@ -31,7 +31,7 @@ struct OwnerCheck {
 
   mutating func add(_ step: ChangeSet.Step) {
     for change in step.changes {
-      guard let value = change.new?.value, KubernetesObject.mayBe(value),
+      guard let value = change.new?.value, KubernetesObject.hasObjectPrefix(value),
         let metadata = KubernetesObject(value)?.document["metadata"]
       else { continue }
       writtenUIDs.insert(metadata["uid"]?.string ?? "")

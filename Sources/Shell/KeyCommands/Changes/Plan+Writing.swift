@@ -16,7 +16,7 @@ extension Plan {
     _ changes: ChangeSet, as done: String, total: Int? = nil,
     didWrite: @escaping @Sendable ([ChangeSet.Step], _ revision: Int64) -> Void = { _, _ in }
   ) async throws -> Outcome {
-    try await invocation.accountingForSignals {
+    try await invocation.cancellingOnSignal {
       let progress = ProgressBar(on: invocation.console, total: total)
       var writer = ChangeWriter(etcd: invocation.etcd) { steps, revision in
         didWrite(steps, revision)

@@ -62,7 +62,7 @@ extension Invocation {
 
   /// Warns if Kubernetes would delete the object that this put restores, as with `put KEY < FILE`.
   func warnIfKubernetesWouldDelete(in put: PutRequest) async throws(ShellError) {
-    guard KubernetesObject.mayBe(put.value) else { return }
+    guard KubernetesObject.hasObjectPrefix(put.value) else { return }
     let kv = KeyValue(put.key, put.value, lease: put.lease)
     let step = ChangeSet.Step(changes: [KeyChange(key: put.key, new: kv)])
     var owners = OwnerCheck()

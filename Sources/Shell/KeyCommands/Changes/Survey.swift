@@ -45,7 +45,9 @@ struct Survey {
       var lines = tally.entries.map {
         $0.count == 1 ? Quoting.name($0.key) : "\(Quoting.name($0.name)) (\(keyCount($0.count)))"
       }
-      if tally.betweenCount > 0 { lines.insert("… \(keyCount(tally.betweenCount)) …", at: KeyTally.keptAtEachEnd) }
+      if tally.omittedKeyCount > 0 {
+        lines.insert("… \(keyCount(tally.omittedKeyCount)) …", at: KeyTally.keptAtEachEnd)
+      }
       return lines.map { kind.sign + $0 }
     }
   }

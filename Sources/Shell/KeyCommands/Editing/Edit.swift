@@ -67,7 +67,7 @@ private struct Editing {
     }
     let new: Data
     do throws(Document.Flaw) {
-      if isMerged, let line = LineMerge.markedLine(in: text) {
+      if isMerged, let line = LineMerge.firstMarkerLine(in: text) {
         throw Document.Flaw(
           "unresolved merge conflict: keep one of the two versions and remove the conflict markers",
           at: .init(line: line, column: 1))

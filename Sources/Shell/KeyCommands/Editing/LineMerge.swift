@@ -7,7 +7,7 @@ enum LineMerge {
   private static let endMarker = Data(">>>>>>> theirs".utf8)
 
   /// The line number of the first conflict marker; nil if none is left.
-  static func markedLine(in text: Data) -> Int? {
+  static func firstMarkerLine(in text: Data) -> Int? {
     lines(of: text).firstIndex { $0 == startMarker || $0 == endMarker }.map { $0 + 1 }
   }
 

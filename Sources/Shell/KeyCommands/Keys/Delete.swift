@@ -23,7 +23,7 @@ extension Command {
       command, because `del a b` looks as if it deletes just two keys.
       """,
     examples: ["del /app/port", "del --prefix /app/ --prev-kv", "del --range /app/a /app/m"], effects: .writesKeys,
-    output: .plain, wordsMessage: "del command needs one argument as key and an optional argument as range_end",
+    output: .plain, arityMessage: "del command needs one argument as key and an optional argument as range_end",
     plainWrite: batchedDelete, options: DeleteOptions.self
   ) { options, invocation in
     let request = options.request(for: invocation)

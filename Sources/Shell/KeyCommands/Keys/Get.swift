@@ -22,7 +22,7 @@ extension Command {
       """,
     examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
     effects: .readsKeys,
-    wordsMessage: "get command needs one argument as key and an optional argument as range_end",
+    arityMessage: "get command needs one argument as key and an optional argument as range_end",
     options: GetOptions.self
   ) { options, invocation in
     var request = options.request(for: invocation)

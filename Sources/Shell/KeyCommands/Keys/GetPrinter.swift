@@ -100,7 +100,7 @@ struct GetPrinter {
 
   private mutating func print(_ response: RangeResponse, isLast: Bool) async throws {
     // Unlike the other forms, this one can be chosen only once the first values are known.
-    if form == .response, !hasPrinted, invocation.pipeNamesFields(of: response.kvs, isOneKey: isOneKey) {
+    if form == .response, !hasPrinted, invocation.pipeSelectsFields(of: response.kvs, isOneKey: isOneKey) {
       form = .objects
     }
     if form != .response { invocation.willPrint(response.kvs) }

@@ -52,7 +52,7 @@ extension Data {
 
   fileprivate var jsonError: JSONError? {
     do {
-      _ = try JSONScanner.only(Array(self)[...])
+      _ = try JSONScanner.singleValue(Array(self)[...])
       return nil
     } catch {
       return error

@@ -30,7 +30,7 @@ extension Command {
     ], effects: [.writesKeys, .readsInput],
     // With a value or --ignore-value, standard input is not read.
     except: { .readsInput.when($0.words.count > 1 || $0.flags[PutFlags.ignoresValue]) },
-    output: .plain, wordsMessage: "put command needs 1 argument and input from stdin or 2 arguments",
+    output: .plain, arityMessage: "put command needs 1 argument and input from stdin or 2 arguments",
     plainWrite: batchedPut, options: PutOptions.self
   ) { options, invocation in
     if invocation.isTypedAtPrompt { return try await PromptPut(options: options, invocation: invocation).run() }

@@ -108,7 +108,7 @@ extension Invocation {
   fileprivate func valueFromInput() async throws -> Data {
     func missingValue(cause: String? = nil, remedy: String) -> ShellError {
       .badArguments(
-        command.wordsMessage!, plainly: "put needs a key and a value", cause: cause, remedy: remedy, at: words[0])
+        command.arityMessage!, plainly: "put needs a key and a value", cause: cause, remedy: remedy, at: words[0])
     }
     guard let input = try await session.input.remainingBytes() else {
       throw missingValue(remedy: "use the form `put KEY VALUE`")

@@ -10,7 +10,7 @@ extension Command {
     parameters: [Parameter("ttl", .text)],
     details: "Specify the TTL in seconds, or as a duration such as 1m30s. Prints the lease ID in hexadecimal.",
     examples: ["lease grant 60"], effects: [.administers, .changesLeases],
-    output: .plain, wordsMessage: "lease grant command needs TTL argument", options: LeaseGrantOptions.self
+    output: .plain, arityMessage: "lease grant command needs TTL argument", options: LeaseGrantOptions.self
   ) { options, invocation in
     do {
       try await invocation.show(.leaseGrant(try await invocation.etcd.leaseGrant(.with { $0.ttl = options.seconds })))
@@ -26,7 +26,7 @@ extension Command {
     details: "All keys that are attached to the lease are deleted. This cannot be reversed with `undo`.",
     examples: ["lease revoke 37e5a20db1ebf907"],
     effects: [.administers, .changesLeases],
-    output: .leaseRevoke, wordsMessage: "lease revoke command needs 1 argument"
+    output: .leaseRevoke, arityMessage: "lease revoke command needs 1 argument"
   ) { invocation in
     let id = invocation.lease(at: 0)
     do {
@@ -49,7 +49,7 @@ extension Command {
     parameters: [Parameter("lease_id", .lease)],
     flags: [withKeys],
     examples: ["lease timetolive 37e5a20db1ebf907 --keys"],
-    output: .plain, wordsMessage: "lease timetolive command needs lease ID as argument"
+    output: .plain, arityMessage: "lease timetolive command needs lease ID as argument"
   ) { invocation in
     let keys = invocation[withKeys]
     let response = try await invocation.withBadConnectionStatus {
@@ -90,7 +90,7 @@ extension Command {
       """,
     examples: ["lease keep-alive --once 37e5a20db1ebf907"], effects: [.administers, .keepsRunning],
     except: { .keepsRunning.when($0.flags[once]) }, output: .plain, runsInBackground: true,
-    wordsMessage: "lease keep-alive command needs lease ID as argument"
+    arityMessage: "lease keep-alive command needs lease ID as argument"
   ) { invocation in
     let id = invocation.lease(at: 0)
     let outage = invocation.outage("cannot renew the lease", endingWith: "renewing the lease again")
@@ -116,7 +116,7 @@ extension Command {
     }
     try await invocation.withBadConnectionStatus {
       // Handle signals to close the stream cleanly. etcd counts a dropped stream as a failed request.
-      try await invocation.accountingForSignals {
+      try await invocation.cancellingOnSignal {
         try await invocation.etcd.keepAlive(id, outage: outage) { response in
           try await invocation.show(.leaseKeepAlive(response))
           invocation.console.flush()

@@ -35,7 +35,7 @@ extension Command {
     effects: [.administers, .runsPrograms, .keepsRunning],
     // Removes the effect that doesn't apply: with a program the command ends by itself, and without one it runs none.
     except: { $0.words.count > 1 ? .keepsRunning : .runsPrograms }, output: .plain, runsInBackground: true,
-    wordsMessage: "lock takes a lock name argument and an optional command to execute"
+    arityMessage: "lock takes a lock name argument and an optional command to execute"
   ) { invocation in
     let contender = Contender(invocation: invocation)
     let timeToLive = invocation[timeToLive]
@@ -69,7 +69,7 @@ extension Command {
       """,
     examples: ["elect /elections/leader node-a", "elect -l /elections/leader"], effects: [.administers, .keepsRunning],
     except: { .administers.when($0.flags[listens]) }, output: .plain, runsInBackground: true,
-    wordsMessage: "elect takes one election name argument and an optional proposal argument", options: ElectOptions.self
+    arityMessage: "elect takes one election name argument and an optional proposal argument", options: ElectOptions.self
   ) { options, invocation in
     let contender = Contender(invocation: invocation)
     guard case .campaign(let proposal) = options else {

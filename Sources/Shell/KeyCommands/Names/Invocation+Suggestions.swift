@@ -21,7 +21,7 @@ extension Invocation {
 
   /// Tells a person that the trailing `*` of a name was taken literally.
   func hintAtWildcard(in name: Data) async {
-    await findHints {
+    await ifHintsAreShown {
       if let found = await wildcardHint(for: name) { inform(found.textWithRemedy, run: found.commands) }
     }
   }

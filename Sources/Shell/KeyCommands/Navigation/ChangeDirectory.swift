@@ -23,7 +23,7 @@ extension Command {
     }
     let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
     if directory.isEmpty, session.isTypedAtPrompt { return session.changeDirectory(to: []) }
-    if try await invocation.listedEtcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
+    if try await invocation.listingClient.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       if (try? await invocation.etcd.pair(word.data, at: invocation.viewpoint.revision).kv) != nil {
         invocation.console.writeErrorLine("\(Quoting.name(word.bytes)) is a key, and there are no keys below it")
       } else {

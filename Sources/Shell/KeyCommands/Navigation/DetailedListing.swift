@@ -128,7 +128,7 @@ struct DetailedListing {
     if showsValues { names.append("value") }
     var table = Records(names)
     table.rows = entries.map { entry in
-      let name = Records.Field.key(invocation.format == .simple ? invocation.nameHere(entry.key) : entry.key)
+      let name = Records.Field.key(invocation.format == .simple ? invocation.displayedKey(entry.key) : entry.key)
       guard showsValues else { return entry.details + [name] }
       let timeLeft: Records.Field = timesLeft[entry.lease].map { .text("\($0)s") } ?? .nothing
       let keyCount: Records.Field = keyCounts[entry.key].map { .count($0) } ?? .nothing
@@ -137,7 +137,7 @@ struct DetailedListing {
     var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
     if showsValues { columns.merge(["lease": .low, "ttl": .number, "keys": .number, "value": .preview]) { $1 } }
     if invocation.words.count == 1, !invocation.isPattern(at: 0) {
-      let directory = invocation.nameHere(DirectoryPath.prefix(of: invocation.words[0].data))
+      let directory = invocation.displayedKey(DirectoryPath.prefix(of: invocation.words[0].data))
       columns[heading] = .key(in: Quoting.name(directory))
     }
     let remedy = entries.contains { $0.lease != 0 } ? "use `get` or `lease of KEY`" : nil

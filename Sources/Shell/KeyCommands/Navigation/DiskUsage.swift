@@ -45,7 +45,7 @@ extension Command {
         if options.measuresSizes { for kv in page { encryption.add(kv) } }
       }
     } else {
-      try await invocation.listedEtcd.countKeys(below: prefix, at: invocation.viewpoint.revision, take) { count in
+      try await invocation.listingClient.countKeys(below: prefix, at: invocation.viewpoint.revision, take) { count in
         if beginsWithTotal { table.leadingTotal = count }
       }
     }
@@ -126,7 +126,7 @@ private struct UsageTable {
     let size: Records.Field = hasSizes ? .size(bytes) : .nothing
     invocation.reportRow(["key": .key(entry.name), "keys": .count(entry.count), "bytes": size]) {
       if invocation.personReadsResults {
-        let name: Records.Field = entry.name.isEmpty ? .text("total") : .key(invocation.nameHere(entry.name))
+        let name: Records.Field = entry.name.isEmpty ? .text("total") : .key(invocation.displayedKey(entry.name))
         if records.rows.count == DetailedListing.rowsPerTable, invocation.format == .simple {
           try? flush()
           records.rows = []

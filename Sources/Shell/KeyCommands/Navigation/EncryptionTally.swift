@@ -16,7 +16,8 @@ struct EncryptionTally {
   mutating func add(_ kv: KeyValue) {
     if let encrypted = EncryptedValue(kv.value) {
       counts[encrypted.description, default: 0] += 1
-    } else if KubernetesObject.mayBe(kv.value), kv.key.withUnsafeBytes({ $0.contains(text: Self.secretsName) }),
+    } else if KubernetesObject.hasObjectPrefix(kv.value),
+      kv.key.withUnsafeBytes({ $0.contains(text: Self.secretsName) }),
       let segment = kv.key.firstRange(of: Self.secretsName),
       KubernetesObject(kv.value)?.kind == "Secret"
     {

@@ -67,7 +67,7 @@ extension Command {
         }
       }
     } else {
-      var lister = DirectoryLister(below: prefix, on: invocation.listedEtcd, at: invocation.viewpoint.revision)
+      var lister = DirectoryLister(below: prefix, on: invocation.listingClient, at: invocation.viewpoint.revision)
       while let entry = try await lister.next() {
         isEmpty = false
         // Scripts don't get a key named like the directory itself, because a recursive script would loop on it.

@@ -31,7 +31,7 @@ struct Listing {
 
   mutating func add(_ name: Data, isKey: Bool = true) {
     if !isKey { directories.insert(records.rows.count) }
-    add([.key(name)]) { $0.reportRow(key: $0.nameHere(name), isKey: isKey) }
+    add([.key(name)]) { $0.reportRow(key: $0.displayedKey(name), isKey: isKey) }
   }
 
   mutating func add(_ record: [Records.Field], _ printLine: (Invocation) -> Void) {
@@ -55,7 +55,7 @@ struct Listing {
     if let order { try await details.sort(by: order) }
     if isLong { return try await details.show() }
     guard hasLines else { return try invocation.show(Records(records.names, rows: details.keys.map { [.key($0)] })) }
-    for key in details.keys { invocation.reportRow(key: invocation.nameHere(key)) }
+    for key in details.keys { invocation.reportRow(key: invocation.displayedKey(key)) }
   }
 }
 

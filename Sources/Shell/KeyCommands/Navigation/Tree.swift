@@ -33,7 +33,7 @@ extension Command {
       }
     }
     if depth > 0, invocation.filter.isEmpty {
-      try await invocation.listedEtcd.eachEntry(below: prefix, at: invocation.viewpoint.revision, depth: depth, show)
+      try await invocation.listingClient.eachEntry(below: prefix, at: invocation.viewpoint.revision, depth: depth, show)
     } else {
       var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
       var last: Data?

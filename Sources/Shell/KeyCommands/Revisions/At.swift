@@ -52,7 +52,7 @@ private struct AtOptions: CommandOptions {
   init(_ arguments: some Arguments) throws {
     guard let word = arguments.words.first else { return }
     guard let revision = TypedRevision(word.bytes, withTimes: arguments.isTypedAtPrompt) else {
-      throw ShellError.noRevision(word, withTimes: arguments.isTypedAtPrompt)
+      throw ShellError.badRevision(word, withTimes: arguments.isTypedAtPrompt)
     }
     target = (revision, word)
   }

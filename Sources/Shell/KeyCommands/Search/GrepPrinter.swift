@@ -70,7 +70,8 @@ struct GrepPrinter {
         let end = form == .counts ? text : invocation.written(text)
         return invocation.console.writeLine(name + Array(middle.utf8) + end)
       }
-      let name = invocation.terminalStyle.paint(Quoting.name(invocation.nameHere(key), isKey: true), TerminalStyle.key)
+      let name = invocation.terminalStyle.paint(
+        Quoting.name(invocation.displayedKey(key), isKey: true), TerminalStyle.key)
       invocation.console.writeRaw("\(showsKeys ? name : "")\(middle)\(Quoting.pastable(text))\n")
     }
   }

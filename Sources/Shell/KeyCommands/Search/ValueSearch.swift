@@ -73,7 +73,7 @@ struct ValueSearch {
 
   private func result(for value: Data, matching pattern: LinePattern) -> Result {
     if maxCount == 0 { return Result() }
-    let mayBeObject = decodes && KubernetesObject.mayBe(value)
+    let mayBeObject = decodes && KubernetesObject.hasObjectPrefix(value)
     if mayBeObject, !isInverted, let objectPrefilter, !objectPrefilter.appear(in: value) { return Result() }
     var storedMatches = pattern.lines(in: value)
     // Give up on an encrypted value, unless its plain-text header, which names the encryption key, is selected.
@@ -107,7 +107,7 @@ struct ValueSearch {
   private func resultForDisplay(of value: Data, matching pattern: LinePattern) -> Result? {
     // Keep the stored line for -v and -o, because the layout would change their results.
     let printsMatchingLines = !isInverted && selection?.isOnlyMatching != true
-    guard layoutUse == .alsoForDisplay, printsMatchingLines, value.count > PrettyJSON.shortEnough,
+    guard layoutUse == .alsoForDisplay, printsMatchingLines, value.count > PrettyJSON.singleLineLimit,
       let (json, matches) = layout(of: value, matching: pattern)
     else { return nil }
     let dependsOnAddedSpace = matches.contains { pattern.lines(in: $0.withoutLayout).isEmpty }

@@ -205,7 +205,7 @@ package struct Comparison {
       compare.target = .value
       compare.value = Data(value)
     case "lease":
-      guard let id = Numbers.lease(String(decoding: value, as: UTF8.self)) else {
+      guard let id = Numbers.hexID(String(decoding: value, as: UTF8.self)) else {
         throw ShellError(
           "invalid txn compare request: \(line)", remedy: "the value in a `lease` comparison must be a lease ID")
       }

@@ -159,7 +159,7 @@ struct TransactionReader {
   func filled(_ word: Word) throws(ShellError) -> Word {
     var word = word
     word.line = input.lineNumber
-    return takesVariables ? try invocation.session.filled(word) : word
+    return takesVariables ? try invocation.session.expandingVariables(in: word) : word
   }
 
   /// Throws if anything but comments follows the third part, because it would never run.

@@ -37,7 +37,7 @@ struct TypedComparison {
     let rest = texts[0][(open + 1)...]
     // In `value(/a)='""'`, the tokenizer has already read the quotes that are syntax.
     let hasRawQuotes =
-      first.isArgument
+      first.isFromCommandLine
       || first.quotedSource?.prefix { $0 != UInt8(ascii: "(") }.contains(where: Self.quotes.contains) == true
     if hasRawQuotes, let quoted = try readQuoted(rest) {
       key = quoted.bytes

@@ -64,7 +64,7 @@ extension Command {
   ) { options, invocation in
     do {
       // Catch signals, so that an interruption can't leave a partial export that looks complete.
-      try await invocation.accountingForSignals { try await runExport(options, invocation) }
+      try await invocation.cancellingOnSignal { try await runExport(options, invocation) }
     } catch let error as DiskError {
       throw ShellError(error)
     }
@@ -132,7 +132,9 @@ extension Command {
       try file?.append(page.lines)
       count += page.count
     }
-    if count == 0 { try await EmptyExport(invocation: invocation, path: PosixDisk.withoutLinks(path)).protectFile() }
+    if count == 0 {
+      try await EmptyExport(invocation: invocation, path: PosixDisk.resolvingSymlinks(path)).protectFile()
+    }
     if let file {
       try file.commit()
     } else {

@@ -65,14 +65,14 @@ extension Command {
     let result = plan.isDryRun ? try await plan.list(changes) : try await plan.carryOut(changes, as: action)
     guard var outcome = result else { return }
     let summary = outcome.summary
-    let sourceKeyCount = summary.stepCount + summary.idleCount - summary[.delete].count
+    let sourceKeyCount = summary.stepCount + summary.emptyStepCount - summary[.delete].count
     if !plan.isPreviewed, !invocation.session.settings.writes.isHeldBack, summary[.delete].count > 0 {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
     }
     if !plan.isDryRun || !invocation.personReadsResults {
       let unchanged = invocation.sentence("the same already", plainly: "unchanged")
       var sentence = "\(keyCount(sourceKeyCount)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
-      sentence += ", \(summary.idleCount) \(unchanged)"
+      sentence += ", \(summary.emptyStepCount) \(unchanged)"
       if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }
       // If nothing was written, report the current revision, at which the keys already match the source.
       if outcome.revision == nil, invocation.printsFields, !plan.isDryRun,
@@ -80,7 +80,7 @@ extension Command {
       {
         outcome.revision = try? await invocation.etcd.currentRevision()
       }
-      let counts: Record = ["keys": .count(sourceKeyCount), "unchanged": .count(summary.idleCount)]
+      let counts: Record = ["keys": .count(sourceKeyCount), "unchanged": .count(summary.emptyStepCount)]
       invocation.report(sentence, counts + outcome.fields + ["dry run": .flag(plan.isDryRun)])
     }
     if plan.isDryRun { invocation.console.writeErrorLine("this would \(summary.text)") }

@@ -90,7 +90,7 @@ struct Importer {
         var lookup = KeyLookup(on: invocation.etcd, at: revision, keepsRevision: !isPipe && !keys.isAscending)
         while true {
           let group = await PageGroup(from: &keys, isPipe: isPipe)
-          try await lookup.expect(group.pages.flatMap { $0.keys.map(\.key) })
+          try await lookup.prefetch(group.pages.flatMap { $0.keys.map(\.key) })
           for (page, leaseTTLs) in group.pages {
             let stored = try await lookup.pairs(of: page.map(\.key))
             for kv in keys.isAscending ? page : Self.withRepetitionsLast(page) {

@@ -69,7 +69,7 @@ extension Invocation {
     return node.etcd
   }
 
-  private func keys(in folder: KeyFolder, named name: Word) throws -> KeptKeys {
+  private func keys(in folder: KeyFolder, named name: Word) throws -> InMemoryKeys {
     let isOtherFormat = (self[KeyFileFlags.format] ?? .folder) != .folder
     try refuse(KeyFileFlags.mapFlags + (isOtherFormat ? Flag.list(KeyFileFlags.format) : []), for: name)
     return try folder.keys(in: baseDirectoryForNames, warn: warn, note: note)

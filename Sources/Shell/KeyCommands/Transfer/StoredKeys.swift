@@ -116,13 +116,13 @@ extension KeyPages {
     }
   }
 
-  private mutating func sorted() async throws -> KeptKeys {
+  private mutating func sorted() async throws -> InMemoryKeys {
     var all: [KeyValue] = []
     var meter = InputMeter("the unsorted source")
     while let page = try await next() {
       for kv in page { try meter.add(key: kv.key.count, value: kv.value.count) }
       all += page
     }
-    return KeptKeys(all)
+    return InMemoryKeys(all)
   }
 }

@@ -54,7 +54,7 @@ struct EventPrinter: Sendable {
   /// Prints an event with its time. Returns the number of rows printed, or 1 if that is unknown.
   private func showToPerson(_ event: Event) async throws -> Int {
     // etcd stores no times, so an event that arrives late is marked as replayed instead of getting the current time.
-    let isLate = event.kv.modRevision <= (remote?.lastLateRevision ?? openingRevision)
+    let isLate = event.kv.modRevision <= (remote?.lastBacklogRevision ?? openingRevision)
     let prefix = invocation.jobLabel + (isLate ? "replayed " : "\(ClockTime.now) ")
     if invocation.showsDiffs, !invocation.flags[WatchFlags.previous] { return invocation.show(event, after: prefix) }
     try await invocation.show(.watch(.with { $0.events = [event] }, prefix: prefix))

@@ -102,7 +102,7 @@ struct OpenWatch {
 
   /// Runs the `--settle` program. A signal stops the program before etch exits, so it can't overlap with a restart.
   private func runSettled(_ program: [String]) async throws {
-    try await invocation.accountingForSignals {
+    try await invocation.cancellingOnSignal {
       try await invocation.session.sharingConnection { try await run(program, adding: $0) }
     }
   }

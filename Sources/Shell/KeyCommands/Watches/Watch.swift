@@ -38,7 +38,7 @@ extension Command {
     examples: ["watch --prefix /app/ &", "watch --prefix /app/ --settle 1s -- true &"],
     effects: [.keepsRunning, .runsPrograms, .readsInput],
     except: unusedEffectsOfWatch,
-    output: .plain, syntax: .programAfterDashes, runsInBackground: true, wordsMessage: "bad number of arguments",
+    output: .plain, syntax: .programAfterDashes, runsInBackground: true, arityMessage: "bad number of arguments",
     options: WatchMode.self
   ) { mode, invocation in
     guard case .single(let options) = mode else { return try await InteractiveWatch(invocation: invocation).run() }

@@ -4,7 +4,7 @@ import Platform
 /// An absolute path without symbolic links, even if the file or its directory doesn't exist yet.
 func resolvedPath(_ path: String) -> String {
   let parent = PosixDisk.folder(of: path)
-  if parent == path || (try? PosixDisk().exists(path)) == true { return PosixDisk.withoutLinks(path) }
+  if parent == path || (try? PosixDisk().exists(path)) == true { return PosixDisk.resolvingSymlinks(path) }
   let directory = resolvedPath(parent)
   guard !path.hasSuffix("/"), let name = path.split(separator: "/").last else { return directory }
   return directory == "/" ? "/\(name)" : "\(directory)/\(name)"

@@ -18,7 +18,7 @@ final class OutputSpool: Console.Sink {
   init?(replacing path: String, errors: Console) {
     guard hasContent(path) else { return nil }
     // Create the spool on the same disk as the file, so that a full disk is detected before the file is truncated.
-    var name = Array("\(PosixDisk.folder(of: PosixDisk.withoutLinks(path)))/.etch-XXXXXX".utf8CString)
+    var name = Array("\(PosixDisk.folder(of: PosixDisk.resolvingSymlinks(path)))/.etch-XXXXXX".utf8CString)
     let descriptor = mkstemp(&name)
     guard descriptor >= 0 else { return nil }
     unlink(name)

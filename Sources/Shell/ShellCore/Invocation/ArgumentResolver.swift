@@ -84,7 +84,7 @@ struct ArgumentResolver: Sendable {
       return (try await invocation.revision(typed, at: word), word)
     }
     guard second.isStart else { return specified }  // If it is not a start revision, the word may be a key.
-    if specified == nil { throw invocation.noRevision(word) }
+    if specified == nil { throw invocation.badRevision(word) }
     throw ShellError.badArguments(
       "\(invocation.command.name) takes only one revision, but two were specified", at: word)
   }

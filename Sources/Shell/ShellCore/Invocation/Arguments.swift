@@ -71,7 +71,7 @@ extension Arguments {
   package func integer(at index: Int) -> Int64 { try! Numbers.integer(words[index].text) { ShellError($0.rawValue) } }
 
   /// The word at `index` as a lease ID. Its parameter must be of kind `lease`.
-  package func lease(at index: Int) -> Int64 { Numbers.lease(words[index].text)! }
+  package func lease(at index: Int) -> Int64 { Numbers.hexID(words[index].text)! }
 
   /// The word at `index` as a duration. Its parameter must be of kind `duration`.
   package func duration(at index: Int) -> Duration { Numbers.duration(words[index].text)! }

@@ -15,7 +15,7 @@ extension Invocation {
   }
 
   /// Runs `body`. A signal cancels it, and lets it clean up or report its progress before the process ends.
-  package func accountingForSignals<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws
+  package func cancellingOnSignal<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws
     -> Value
   {
     // The prompt and scripts have their own signal handlers, which cancel the command.

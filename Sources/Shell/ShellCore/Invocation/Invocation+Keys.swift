@@ -34,7 +34,7 @@ extension Invocation {
   /// The key relative to the session's directory if a person reads the output, and otherwise the full key.
   ///
   ///     in /app/     /app/port  ->  port        /web  ->  /web
-  package func nameHere(_ key: Data) -> Data {
+  package func displayedKey(_ key: Data) -> Data {
     // Don't shorten keys in `/`, because `/app` would look like the different key `app`.
     if viewpoint.directory == [DirectoryPath.separator] { return key }
     guard personReadsResults, key.starts(with: viewpoint.directory) else { return key }
@@ -54,7 +54,7 @@ extension Invocation {
   /// Nil if the word is neither a revision nor, at the prompt, a time.
   package func typedRevision(_ word: Word) -> TypedRevision? { TypedRevision(word.bytes, withTimes: isTypedAtPrompt) }
 
-  package func noRevision(_ word: Word) -> ShellError { .noRevision(word, withTimes: isTypedAtPrompt) }
+  package func badRevision(_ word: Word) -> ShellError { .badRevision(word, withTimes: isTypedAtPrompt) }
 
   /// Resolves an absolute or relative revision, or a time, to a revision number. 0 means the newest.
   package func revision(_ typed: TypedRevision, at word: Word) async throws -> Int64 {
@@ -103,14 +103,14 @@ extension Invocation {
   }
 
   /// The client for listing keys. For a person with limited permissions, it returns the readable keys and says so.
-  package var listedEtcd: any Etcd {
+  package var listingClient: any Etcd {
     guard session.isTypedAtPrompt || personReadsResults, let user = session.node.user else { return etcd }
     return PermittedEtcd(etcd, user: user) { [console] in console.writeErrorLine($0.accessText(of: user)) }
   }
 
   /// Reads the selected keys of a range for a list, at the session's revision.
   package func scan(_ range: KeyRange, _ customFilter: KeyFilter? = nil, keysOnly: Bool = false) -> FilteredScan {
-    FilteredScan(range, customFilter ?? filter, on: listedEtcd, at: viewpoint.revision, keysOnly: keysOnly) {
+    FilteredScan(range, customFilter ?? filter, on: listingClient, at: viewpoint.revision, keysOnly: keysOnly) {
       [console] in
       console.writeErrorLine(
         "the history was compacted during the read, so the remaining keys come from a later revision")

@@ -46,7 +46,7 @@ extension Invocation {
   }
 
   /// True if the jq filter after `-w json` names a field of a Kubernetes object, rather than of etcd's response.
-  package func pipeNamesFields(of kvs: [KeyValue], isOneKey: Bool) -> Bool {
+  package func pipeSelectsFields(of kvs: [KeyValue], isOneKey: Bool) -> Bool {
     guard format == .json, pipeReader == .json, session.settings.decodesValues, let pipeline = typedPipeline,
       !pipeline.contains("kvs")  // A filter that mentions `kvs` was written for etcd's response.
     else { return false }

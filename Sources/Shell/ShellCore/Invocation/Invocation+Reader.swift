@@ -23,7 +23,7 @@ extension Invocation {
   }
 
   /// Runs `body` only if hints are shown, so that scripts don't pay for the requests behind a hint.
-  package func findHints(_ body: () async throws -> Void) async rethrows {
+  package func ifHintsAreShown(_ body: () async throws -> Void) async rethrows {
     if personReadsResults { try await body() }
   }
 

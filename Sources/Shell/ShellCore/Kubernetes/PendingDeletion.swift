@@ -15,7 +15,7 @@ package struct PendingDeletion: Sendable {
 
   /// Returns nil unless the value is a Kubernetes object with a `deletionTimestamp`.
   package init?(_ kv: KeyValue) {
-    guard KubernetesObject.mayBe(kv.value),
+    guard KubernetesObject.hasObjectPrefix(kv.value),
       let time = KubernetesObject(kv.value)?.document["metadata"]?["deletionTimestamp"]?.string
     else { return nil }
     key = kv.key

@@ -15,7 +15,7 @@ package struct Line: Sendable {
   /// The outermost command, or the first error.
   package let command: Result<CommandTable.Parsed, ShellError>
   /// The number of words in the pipe or redirection, including its operator. Known even if the line has an error.
-  package let tailCount: Int
+  package let tailWordCount: Int
   /// The variable that the line sets, even if its command has an error.
   package let assignedName: String?
   package let warnings: [Warning]
@@ -32,10 +32,10 @@ package struct Line: Sendable {
       var parsed = try reader.command(from: 0)
       parsed.isBackground = statement.isBackground
       command = .success(parsed)
-      tailCount = reader.tailCount ?? 0
+      tailWordCount = reader.tailWordCount ?? 0
     } catch {
       command = .failure(error)
-      tailCount = reader.tailCount ?? statement.words.dropFirst().drop(while: { $0.sign == nil }).count
+      tailWordCount = reader.tailWordCount ?? statement.words.dropFirst().drop(while: { $0.sign == nil }).count
     }
     self.statement = statement
     isVariableMissing = reader.isVariableMissing
@@ -56,7 +56,7 @@ package struct Line: Sendable {
     do { command = .success(try table.parse(words[1...], after: head)) } catch { command = .failure(error) }
     self.statement = statement
     self.words = words
-    tailCount = 0
+    tailWordCount = 0
     assignedName = nil
     warnings = []
     isVariableMissing = false
@@ -68,7 +68,7 @@ package struct Line: Sendable {
   }
 
   /// True if the error doesn't depend on any variable's value: it comes from an unset variable or a syntax warning.
-  package func isCertain(_ error: ShellError) -> Bool {
+  package func failsForAnyValues(with error: ShellError) -> Bool {
     isVariableMissing || warnings.contains { $0.problem == error }
   }
 

@@ -11,7 +11,7 @@ struct LineReader {
   private(set) var words: [Word]
   /// The number of leading words whose variables have been replaced.
   private var expandedCount = 0
-  private(set) var tailCount: Int?
+  private(set) var tailWordCount: Int?
   private(set) var assignedName: String?
   private(set) var isVariableMissing = false
   var warnings: [Warning] = []
@@ -80,7 +80,7 @@ struct LineReader {
     }
 
     let end = try operatorIndex(after: head)
-    tailCount = words.count - end
+    tailWordCount = words.count - end
     if command.syntax != .definition { try expandVariables(upTo: end, for: command) }
     var parsed = try table.parse(words[head.end..<end], after: head)
     lint(parsed, words[start..<end])
@@ -203,7 +203,7 @@ struct LineReader {
         "\(parsed.command.name) takes either comparisons or a command, but not both", at: parsed.words[0])
     }
     var inner = try command(from: innerStart, depth: depth + 1)
-    parsed.words.replaceSubrange((parsed.words.count - 1)..., with: words[innerStart...].dropLast(tailCount ?? 0))
+    parsed.words.replaceSubrange((parsed.words.count - 1)..., with: words[innerStart...].dropLast(tailWordCount ?? 0))
     // `let` and `assert --fails` apply to the whole pipeline. Other wrappers write their output into the pipe.
     if parsed.command.syntax == .wrapper || parsed.command.syntax == .quotation {
       parsed.redirection = inner.redirection.take()
@@ -374,8 +374,8 @@ struct LineReader {
     lint(wordAt: index, of: command)
     // A here-document of requests is expanded later, word by word, so that a variable's value cannot add a word.
     if settings.isStrict, word.origin != .hereDocument || command?.syntax != .requests {
-      word.openTemplate()
-    } else if word.template == .jsonWithGaps {
+      word.enableTemplateVariables()
+    } else if word.template == .jsonWithBareVariables {
       throw .badArguments(
         "variables in JSON are expanded only in strict mode", remedy: "turn on strict mode", run: [":set strict on"],
         at: word)

@@ -54,7 +54,7 @@ package final class Redirection: Sendable {
     guard let (line, sign) = self.output else { return try await invoke(output) }
     let effects = parsed.allEffects
     let name = isPipe ? "the external program" : "the output file"
-    if try HeldWrites(session: session).skips(line, named: name, isKept: output?.result != nil) {
+    if try HeldWrites(session: session).skips(line, named: name, isCaptured: output?.result != nil) {
       // The dry run skips the redirection, but still runs the command, because its failure would stop the script.
       try await invoke(Console(sink: DiscardedOutput(errors: session.console), to: .redirection()))
     } else if parsed.isBackground {

@@ -60,7 +60,7 @@ extension Statement {
 extension Word {
   /// Joins words with spaces. Returns nil if one is a here-document, or has lost quotes that were meant literally.
   package init?(joining words: ArraySlice<Word>) {
-    guard words.allSatisfy({ $0.verbatim == nil && $0.origin != .hereDocument }) else { return nil }
+    guard words.allSatisfy({ $0.sourceIfLossy == nil && $0.origin != .hereDocument }) else { return nil }
     if words.count == 1 {
       self = words[words.startIndex]
       return
@@ -95,7 +95,7 @@ extension Word {
 
   /// The word as a user would type it. Quoted parts stay quoted, so that they don't become operators or patterns.
   package var sourceText: String {
-    if template == .json || template == .jsonWithGaps { return text }
+    if template == .json || template == .jsonWithBareVariables { return text }
     guard variableParts.isEmpty else { return Quoting.quoted(self) }
     if origin == .bare || activeSymbols.isEmpty { return Quoting.quoted(bytes, always: origin != .bare) }
     // Quote the text between the unquoted symbols, such as wildcards: `'my app/'*`.

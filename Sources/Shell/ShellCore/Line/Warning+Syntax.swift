@@ -13,10 +13,10 @@ extension Warning {
 
 extension Session {
   /// Expands the variables in a word of a command's input lines. Outside strict mode, only warns about them.
-  package func filled(_ word: Word) throws(ShellError) -> Word {
+  package func expandingVariables(in word: Word) throws(ShellError) -> Word {
     var word = word
     if settings.isStrict {
-      word.openTemplate()
+      word.enableTemplateVariables()
       try variables.replace(in: &word, keepingJSON: true)
     } else if let warning = Warning(unexpandedVariableIn: word, variables, isSecret: true) {
       try warn(warning)
@@ -63,7 +63,7 @@ extension LineReader {
 
   /// Checks a command as a whole.
   mutating func lint(_ parsed: CommandTable.Parsed, _ words: ArraySlice<Word>) {
-    guard let first = words.first, let last = words.last, !first.isArgument else { return }
+    guard let first = words.first, let last = words.last, !first.isFromCommandLine else { return }
     // Warn about a trailing semicolon, except in a transaction, where it ends a request.
     if last.endsInSemicolon, parsed.command.readsFlags, parsed.command.syntax != .requests {
       let word = SecretMask(Array(words), table: table, showsValues: settings.showsSecrets).applied(to: last.shown)
@@ -148,9 +148,9 @@ extension Warning {
 
   /// A warning for a `$NAME` that is not expanded outside strict mode.
   fileprivate init?(unexpandedVariableIn word: Word, _ variables: Variables, isSecret: @autoclosure () -> Bool) {
-    if word.template == .jsonWithGaps { return nil }
+    if word.template == .jsonWithBareVariables { return nil }
     var opened = word
-    opened.openTemplate()
+    opened.enableTemplateVariables()
     let known = variables.values
     let definedName = opened.references.map(\.name).first { known[$0] != nil || getenv($0) != nil }
     if word.template != nil {

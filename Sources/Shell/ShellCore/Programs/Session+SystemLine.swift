@@ -26,7 +26,7 @@ extension Session {
     _ line: SystemLine, _ arguments: [String] = [], printingOn output: Console? = nil
   ) async throws(ShellError) -> Int32 {
     // Each line gets a new shell, so etch itself must track `PROGRAM &` for a later `wait`.
-    if conventions.stopsWithJobs, output == nil, line.isWait || line.isBackground {
+    if conventions.stopsOnJobFailure, output == nil, line.isWait || line.isBackground {
       if line.isWait { try await jobs.backgroundPrograms.wait() } else { try startInBackground(line) }
       return ExitStatus.success
     }

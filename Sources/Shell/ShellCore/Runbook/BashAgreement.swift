@@ -34,7 +34,7 @@ struct BashAgreement {
   /// - Returns: the first difference that deserves only a note.
   func check(_ line: Line) throws(Difference) -> Difference? {
     let parsed = try? line.command.get().layers.last
-    let usesEtchSyntax = parsed?.hasUnquotedComparison == true && line.tailCount == 0
+    let usesEtchSyntax = parsed?.hasUnquotedComparison == true && line.tailWordCount == 0
     let words = usesEtchSyntax ? line.statement.words : line.statement.commandWords
     var tolerated: [Difference?] = []
     for word in words {
@@ -214,7 +214,7 @@ struct BashAgreement {
   /// Expands the word's variables. If one is not set, returns the word unchanged, and the parser reports the error.
   private func expanded(_ word: Word) throws(Difference) -> Word {
     var plain = word
-    plain.openTemplate()
+    plain.enableTemplateVariables()
     var escaped = plain
     guard (try? variables.replace(in: &plain, keepingJSON: false)) != nil else { return word }
     try? variables.replace(in: &escaped, keepingJSON: isStrict)

@@ -17,7 +17,7 @@ package indirect enum LineKind: Sendable {
     self = .own
     let words = statement.words.drop { $0.isKeyword("$") }  // A shell prompt that was copied with the line.
     guard let name = words.first?.text, settings.aliases[name] == nil else { return }
-    if name == "export", words.contains(where: \.namesClientVariable) {
+    if name == "export", words.contains(where: \.isClientVariable) {
       self = .export(Array(words.dropFirst()))
       return
     }
@@ -71,7 +71,7 @@ package indirect enum LineKind: Sendable {
 
 extension Word {
   /// True for `ETCDCTL_NAME` and `ETCDCTL_NAME=VALUE`.
-  package var namesClientVariable: Bool {
+  package var isClientVariable: Bool {
     bytes.dropLast().starts(with: "ETCDCTL_".utf8) && Word.isVariableName(bytes.prefix { $0 != UInt8(ascii: "=") })
   }
 }

@@ -40,7 +40,7 @@ extension Runbook {
         try session.notePossibleMistake(Warning(message, remedy: generalRemedy, at: tail.sign, repetition: .once))
       }
     case .export(let words):
-      if let unsupported = words.first(where: { !$0.namesClientVariable }) {
+      if let unsupported = words.first(where: { !$0.isClientVariable }) {
         try session.notePossibleMistake(Warning("`export` sets only ETCDCTL_ variables in etch", at: unsupported))
       }
       return false

@@ -16,13 +16,13 @@ package struct HeldWrites {
 
   /// Decides what a dry run does with a command.
   ///
-  /// - Parameter isKept: true if `let` keeps the output.
+  /// - Parameter isCaptured: true if `let` keeps the output.
   /// - Returns: true if the command is skipped, after telling the user.
   /// - Throws: if the command would read a file that a skipped step should have written.
-  func skips(_ parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) -> Bool {
+  func skips(_ parsed: CommandTable.Parsed, isCaptured: Bool) throws(ShellError) -> Bool {
     let effects = parsed.effects
     if parsed.command.runsSystemLine {
-      return try skips(SystemLine(parsed.words[0].text), named: "the external program", isKept: isKept)
+      return try skips(SystemLine(parsed.words[0].text), named: "the external program", isCaptured: isCaptured)
     }
     let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
     if administers || !effects.isDisjoint(with: [.writesFiles, .runsPrograms, .keepsRunning, .waits]) {
@@ -41,10 +41,10 @@ package struct HeldWrites {
   }
 
   /// Returns true, after telling the user, if this is a dry run that skips the system shell line.
-  func skips(_ line: SystemLine, named name: String, isKept: Bool) throws(ShellError) -> Bool {
+  func skips(_ line: SystemLine, named name: String, isCaptured: Bool) throws(ShellError) -> Bool {
     guard settings.writes.isDryRun else { return false }
     // A dry run may run a program whose output `let` captures, provided that it redirects to no file.
-    if isKept, settings.writes.runsKeptPrograms, line.files(with: session.variables).isEmpty {
+    if isCaptured, settings.writes.runsKeptPrograms, line.files(with: session.variables).isEmpty {
       if let file = script.skippedSteps.file(namedIn: line) { throw skippedFileError(file, at: nil) }
       return false
     }

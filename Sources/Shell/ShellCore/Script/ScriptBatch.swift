@@ -41,7 +41,7 @@ struct ScriptBatch {
       etcd: ReadOnlyEtcd(position.etcd))
     do {
       let guards = Guards(session, settings, viewpoint)
-      try guards.checkForm(of: parsed, isKept: false)
+      try guards.checkForm(of: parsed, isCaptured: false)
       try invocation.checkFormat()
       try guards.issuePendingNodeWarning()
       try await session.checkCluster(before: parsed, mayWrite: true, settings)

@@ -181,9 +181,9 @@ package struct SecretFinder {
       return found + secrets(inAccount: operands[...])
     }
     // Hide the `x` in a shell's `export ETCDCTL_PASSWORD = x`, which arrives here as etch's backup command `export`.
-    if command.effects.contains(.backsUp), operands.contains(where: \.word.namesClientVariable) {
+    if command.effects.contains(.backsUp), operands.contains(where: \.word.isClientVariable) {
       return found
-        + operands.filter { $0.word.assignment == nil && !$0.word.namesClientVariable }.flatMap { $0.secret() }
+        + operands.filter { $0.word.assignment == nil && !$0.word.isClientVariable }.flatMap { $0.secret() }
     }
     if command.syntax == .requests || command.syntax == .comparisons { return found + secretValues(among: operands) }
     return found + secretValues(in: items, operands: operands, of: command)

@@ -25,7 +25,7 @@ package struct SecretMask {
       let text = String(decoding: bytes.prefix(Self.searchedLength), as: UTF8.self)
       secrets.insert(text)
       if secret.range != word.bytes.indices { addReplacement(of: word.bytes, shownAs: word.masking([secret.range])) }
-      if let verbatim = word.verbatim { addReplacement(of: verbatim, shownAs: word.masking([secret.range])) }
+      if let verbatim = word.sourceIfLossy { addReplacement(of: verbatim, shownAs: word.masking([secret.range])) }
       // Also mask the part before the first `=`, because the error for an unknown flag quotes only that.
       if word.looksLikeFlag, bytes == word.bytes {
         addReplacement(of: Array(bytes.prefix { $0 != UInt8(ascii: "=") }), shownAs: Secrets.mask)

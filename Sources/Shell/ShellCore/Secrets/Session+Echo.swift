@@ -10,7 +10,7 @@ extension Session {
     let secrets = Dictionary(grouping: finder.secrets(in: words), by: \.index)
     var shown = words.enumerated().map { index, word in
       if word.isVariable { return word.text }
-      if words[0].text == "export", word.namesClientVariable, let name = word.assignment?.name {
+      if words[0].text == "export", word.isClientVariable, let name = word.assignment?.name {
         return "\(name)=\(Secrets.mask)"
       }
       if let found = secrets[index] { return word.masking(found.map(\.range)) }

@@ -12,7 +12,7 @@ package struct Conventions: Sendable {
   package var failsOnMissingKey: Bool { program == .etch }
   package var readsInPages: Bool { program == .etch }
   /// Whether `endpoint hashkv` warns if the members have hashed different ranges of revisions.
-  package var warnsOfUnlikeHashes: Bool { program == .etch }
+  package var warnsOfIncomparableHashes: Bool { program == .etch }
   /// Whether member commands do extra work: `member add` waits until the cluster accepts the change, `move-leader`
   /// finds the leader, and commands check the state of the members that they act on.
   package var helpsWithMembers: Bool { program == .etch }
@@ -45,7 +45,7 @@ package struct Conventions: Sendable {
   /// Whether a read-only context protects its cluster even if the session has never used that context.
   var guardsUnusedContexts: Bool { mode == .prompt }
   /// Whether a failed job or a lost lock stops the session, because nobody is watching.
-  package var stopsWithJobs: Bool { mode == .script }
+  package var stopsOnJobFailure: Bool { mode == .script }
   /// Whether the session may fail over to members other than the given endpoints.
   var followsMembers: Bool { mode == .prompt }
   var keepsJournal: Bool { mode != .oneShot }

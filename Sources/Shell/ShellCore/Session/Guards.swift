@@ -19,22 +19,22 @@ package struct Guards {
 
   /// Runs the checks that need no node. `--check` stops here.
   ///
-  /// - Parameter isKept: true if `let` stores the output. An atomic script may run a program only in that case.
-  package func checkForm(of parsed: CommandTable.Parsed, isKept: Bool) throws(ShellError) {
-    try checkForm(of: parsed, parsed.effects, isKept: isKept)
+  /// - Parameter isCaptured: true if `let` stores the output. An atomic script may run a program only in that case.
+  package func checkForm(of parsed: CommandTable.Parsed, isCaptured: Bool) throws(ShellError) {
+    try checkForm(of: parsed, parsed.effects, isCaptured: isCaptured)
   }
 
   /// Throws if the session would refuse to run a command, or one inside it.
   package func checkAllowed(_ parsed: CommandTable.Parsed) throws(ShellError) {
     for layer in parsed.layers {
-      try checkForm(of: layer, isKept: false)
+      try checkForm(of: layer, isCaptured: false)
       try checkPlace(of: layer.command)
     }
   }
 
   /// Throws if the command must not run, and prints its warnings.
-  func admit(_ parsed: CommandTable.Parsed, _ effects: Effects, isKept: Bool) throws(ShellError) {
-    try checkForm(of: parsed, effects, isKept: isKept)
+  func admit(_ parsed: CommandTable.Parsed, _ effects: Effects, isCaptured: Bool) throws(ShellError) {
+    try checkForm(of: parsed, effects, isCaptured: isCaptured)
     if parsed.command.place != .anywhere { try checkPlace(of: parsed.command) }
     if effects.contains(.writesFiles) || parsed.redirection != nil {
       for path in parsed.outputPaths(session.variables) { try session.node.protectedFiles.checkWrite(to: path) }
@@ -53,7 +53,7 @@ package struct Guards {
     }
   }
 
-  private func checkForm(of parsed: CommandTable.Parsed, _ effects: Effects, isKept: Bool) throws(ShellError) {
+  private func checkForm(of parsed: CommandTable.Parsed, _ effects: Effects, isCaptured: Bool) throws(ShellError) {
     try refusePromptOnlySyntax(of: parsed)
     if effects.writes, let ban = WriteBan(settings, viewpoint) { throw ban.refusal(of: parsed.command, session.mode) }
     if parsed.isBackground, !parsed.command.runsInBackground {
@@ -72,7 +72,7 @@ package struct Guards {
         "a transaction can change only keys"
       } else if !effects.isDisjoint(with: [.keepsRunning, .waits]) {
         "an atomic script reads from a single revision, so it cannot wait for changes"
-      } else if effects.contains(.runsPrograms), !isKept {
+      } else if effects.contains(.runsPrograms), !isCaptured {
         "the effects of an external program cannot be rolled back"
       } else {
         String?.none

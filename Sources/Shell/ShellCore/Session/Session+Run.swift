@@ -59,8 +59,8 @@ extension Session {
     if let viewpoint { position.viewpoint = viewpoint }
     let guards = Guards(self, position.settings, position.viewpoint)
     let effects = parsed.effects
-    let isKept = output?.result != nil
-    try guards.admit(parsed, effects, isKept: isKept)
+    let isCaptured = output?.result != nil
+    try guards.admit(parsed, effects, isCaptured: isCaptured)
     if parsed.usesNode {
       try guards.issuePendingNodeWarning()
       let mayBeBackup = effects.contains(.readsKeys) && parsed.redirection != nil  // `get --prefix / > FILE`
@@ -68,7 +68,7 @@ extension Session {
         try await guards.checkNodeHasData(for: parsed)
       }
     }
-    if position.settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isKept: isKept) { return }
+    if position.settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isCaptured: isCaptured) { return }
     if effects.contains(.runsPrograms) {
       try await jobs.checkLocks(on: position.etcd)
       script[\.hasRunProgram] = true

@@ -151,7 +151,7 @@ package final class Session: Sendable {
     self.credentials = credentials
     self.connector = connector
     self.findContext = findContext
-    jobs = Jobs(console: console, of: conventions.stopsWithJobs ? script : nil)
+    jobs = Jobs(console: console, of: conventions.stopsOnJobFailure ? script : nil)
     state = Mutex(State(node: node, settings: settings, inputs: [input], connection: connection))
     for warning in node.warnings { script.recordShown(warning.problem) }  // The caller has reported them.
   }
@@ -265,7 +265,7 @@ package final class Session: Sendable {
   package var addedMembers: [UInt64: String] { state.withLock { $0.addedMembers } }
   /// The member's name, or the name that this session added it under. Nil for any other unstarted member.
   package func name(of member: Member) -> String? { member.name.isEmpty ? addedMembers[member.id] : member.name }
-  package func nameMember(_ id: UInt64, _ name: String) { state.withLock { $0.addedMembers[id] = name } }
+  package func recordAddedMember(_ id: UInt64, _ name: String) { state.withLock { $0.addedMembers[id] = name } }
 
   /// The input for commands that read their own lines: the innermost script, or the prompt.
   package var input: any LineInput { state.withLock { $0.inputs.last! } }
@@ -303,7 +303,7 @@ package final class Session: Sendable {
     await node.closePorts()
     if node.dataDirectory != nil {
       // Report storage failures, which so far may have been visible only to other clients.
-      for failure in node.etcd.embeddedStorageFailures where !failure.isSinceStart {
+      for failure in node.etcd.embeddedStorageFailures where !failure.isReadOnlySinceStart {
         warnAfterwards(Warning(failure.text))
       }
     }
@@ -363,7 +363,7 @@ package final class Session: Sendable {
   package func connect(by connection: Connection, changesOnlyUser: Bool = false) async throws {
     try checkScriptMayLeaveNode()
     try await HeldWrites(session: self).checkOverlayIsUnused()
-    let connection = conventions.followsMembers && !changesOnlyUser ? connection.followingMembers() : connection
+    let connection = conventions.followsMembers && !changesOnlyUser ? connection.forInteractiveSession() : connection
     let next = try openNode(connection)
     var identity = connection.clusterIdentity
     do throws(EtcdError) {

@@ -23,7 +23,7 @@ package struct Variables: Sendable {
   package init() {}
 
   /// Sets a variable from `-v`.
-  package mutating func give(_ value: [UInt8], as name: String) {
+  package mutating func setParameter(_ value: [UInt8], as name: String) {
     set(name, to: value)
     parameters.insert(name)
   }

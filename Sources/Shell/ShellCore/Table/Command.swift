@@ -32,7 +32,7 @@ package final class Command: Sendable {
   /// True if a trailing `&` runs the command in the background.
   package let runsInBackground: Bool
   /// etcdctl's message for a wrong number of words, if it has one.
-  package let wordsMessage: String?
+  package let arityMessage: String?
   /// Returns the request of a line that does nothing but put or delete one key, for `--batch`; nil for other lines.
   let plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)?
   /// The options that the body reads, for the checks of a script; nil for a command without any.
@@ -108,7 +108,7 @@ package final class Command: Sendable {
     flags: [any CommandFlag] = [], promptFlags: [any CommandFlag] = [], details: String = "", examples: [String] = [],
     effects: Effects = [],
     except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, output: CommandOutput.Kind = .any,
-    place: Place = .anywhere, syntax: Syntax = .usual, runsInBackground: Bool = false, wordsMessage: String? = nil,
+    place: Place = .anywhere, syntax: Syntax = .usual, runsInBackground: Bool = false, arityMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,
     optionsType: (any CommandOptions.Type)? = nil, asking loss: Loss? = nil,
     run body: @escaping @Sendable (Invocation) async throws -> Void
@@ -140,7 +140,7 @@ package final class Command: Sendable {
     self.place = place
     self.syntax = syntax
     self.runsInBackground = runsInBackground
-    self.wordsMessage = wordsMessage
+    self.arityMessage = arityMessage
     self.optionsType = optionsType
     let resolver = ArgumentResolver(own: ownFlags, all: self.flags)
     self.resolver = resolver
@@ -171,7 +171,7 @@ package final class Command: Sendable {
   /// True if the command parses the word as a flag. A negative number may be a revision or a value instead.
   package func takesAsFlag(_ word: Word) -> Bool {
     guard word.looksLikeFlag else { return false }
-    let acceptsNegativeValue = parameters.last?.kind == .value && !word.isArgument  // Not on etch's command line.
+    let acceptsNegativeValue = parameters.last?.kind == .value && !word.isFromCommandLine  // Not on etch's command line.
     if acceptsNegativeValue, word.bytes.dropFirst().allSatisfy("0123456789.".utf8.contains) { return false }
     let isRevision = TypedRevision(word.bytes) != nil && parameters.contains { $0.kind == .revision }
     return !isRevision

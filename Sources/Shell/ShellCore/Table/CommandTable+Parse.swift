@@ -94,14 +94,14 @@ extension CommandTable {
         // As in etcdctl, a family without a valid subcommand shows its help.
         return Head(parsed: Parsed(command: help, words: [first]), first: first, end: words.endIndex)
       } else {
-        throw Self.notInFamily(name, family, first, Array(words[position...]))
+        throw Self.unknownSubcommand(name, family, first, Array(words[position...]))
       }
     } else if let found = self[name] {
       command = found
     } else {
       // Report a word such as `\q` as an unknown command. `checkTyping` would advise quoting it, which can't help.
-      if let typed = first.verbatim { throw unknownCommand(Word(typed, line: first.line, column: first.column)) }
-      if !first.isArgument { try first.checkTyping() }
+      if let typed = first.sourceIfLossy { throw unknownCommand(Word(typed, line: first.line, column: first.column)) }
+      if !first.isFromCommandLine { try first.checkTyping() }
       if let meant = first.plainFlag { throw Self.typographicDash(first, meant) }
       throw unknownCommand(first, before: Array(words[position...]))
     }
@@ -294,7 +294,7 @@ extension CommandTable.Parsed {
       let missing = command.parameters.filter { !$0.isOptional }.dropFirst(words.count).map(\.usage)
       let plainMessage = "\(command.name) needs \(missing.joined(separator: " "))"
       throw .badArguments(
-        command.wordsMessage ?? plainMessage, plainly: plainMessage, usage: command.usage, at: first)
+        command.arityMessage ?? plainMessage, plainly: plainMessage, usage: command.usage, at: first)
     }
     if words.count > command.maximumWords, !command.takesSeveralNames || commandSeparator != nil {
       throw tooManyArguments()
@@ -332,7 +332,7 @@ extension CommandTable.Parsed {
   func tooManyArguments() -> ShellError {
     let extra = words[command.maximumWords]
     let plainMessage = "\(command.name) does not take the extra argument \"\(extra.shown)\""
-    var error = ShellError.badArguments(command.wordsMessage ?? plainMessage, plainly: plainMessage, at: extra)
+    var error = ShellError.badArguments(command.arityMessage ?? plainMessage, plainly: plainMessage, at: extra)
     if let separator = commandSeparator {
       error.remedy = "write each command on its own line; if `\(separator.text)` is meant as text, quote it"
     } else {

@@ -11,8 +11,8 @@ extension CommandTable {
     var areFlagsOver = false
     for word in words {
       areFlagsOver = areFlagsOver || word.bytes == [UInt8(ascii: "-"), UInt8(ascii: "-")]
-      if program == .etch, !word.isArgument {
-        let losesQuotesOrBackslashes = word.verbatim != nil
+      if program == .etch, !word.isFromCommandLine {
+        let losesQuotesOrBackslashes = word.sourceIfLossy != nil
         if !areFlagsOver || losesQuotesOrBackslashes { try word.checkTyping() }
       } else if !areFlagsOver, let meant = word.plainFlag, Self.isFlag(meant, among: flags() + GlobalFlags.all) {
         throw Self.typographicDash(word, meant)

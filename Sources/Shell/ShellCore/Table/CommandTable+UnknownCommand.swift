@@ -28,7 +28,7 @@ extension CommandTable {
       return unknown(remedy: "if you copied this line, leave out the prompt")
     }
     if word.looksLikeEndpoint {
-      let way = word.isArgument ? "put --endpoints before the address" : "use `connect ENDPOINTS`"
+      let way = word.isFromCommandLine ? "put --endpoints before the address" : "use `connect ENDPOINTS`"
       return unknown(remedy: "to connect to a cluster, \(way)")
     }
     // Look for etch's equivalent, in case the word is another tool's command, such as `cat` or `ping`.
@@ -48,11 +48,11 @@ extension CommandTable {
   /// - Parameter value: already quoted.
   func unknownCommand(_ word: Word, assigning value: String, to name: String) -> ShellError {
     var error = ShellError("unknown command \"\(word.shown)\"", at: word)
-    if !word.isArgument, GlobalFlags.remote.contains(where: { $0.variable == name }) {
+    if !word.isFromCommandLine, GlobalFlags.remote.contains(where: { $0.variable == name }) {
       error.remedy = "a variable does not change the cluster; use `connect ENDPOINTS` or `use CONTEXT`"
-    } else if !word.isArgument, ["$(", "`"].contains(where: value.trimmingPrefix("'").hasPrefix) {
+    } else if !word.isFromCommandLine, ["$(", "`"].contains(where: value.trimmingPrefix("'").hasPrefix) {
       error.remedy = "to store the result of a command, use `let NAME = COMMAND`, or `let NAME = !PROGRAM`"
-    } else if word.isArgument || Secrets.isSecretName(name.utf8) {
+    } else if word.isFromCommandLine || Secrets.isSecretName(name.utf8) {
       // Suggest no ready-made command: `let` is unavailable on the command line, and a secret must not be printed.
       error.remedy = "to set a variable at the prompt or in a script, use `let NAME = echo VALUE`"
     } else {
@@ -62,7 +62,9 @@ extension CommandTable {
     return error
   }
 
-  package static func notInFamily(_ name: String, _ family: [Command], _ first: Word, _ rest: [Word]) -> ShellError {
+  package static func unknownSubcommand(_ name: String, _ family: [Command], _ first: Word, _ rest: [Word])
+    -> ShellError
+  {
     let names = family.map { String($0.name.dropFirst(name.count + 1)) }
     guard let second = rest.first else {
       return ShellError(

@@ -9,7 +9,7 @@ package enum LaunchAdvice {
   ///
   /// - Parameter resemblesCommand: true if etch has a command to suggest instead.
   static func remedy(forCommand word: Word, resemblesCommand: Bool) -> String? {
-    guard word.isArgument else { return nil }
+    guard word.isFromCommandLine else { return nil }
     if word.text.hasSuffix(".etch") { return "to run a script, put -f before its name" }
     if word.text == "all" { return "a flag's optional value needs an equals sign, as in `--warnings-as-errors=all`" }
     if ["shell", "repl"].contains(word.text) { return "to open the prompt, run `etch` without a command" }

@@ -175,7 +175,7 @@ package struct Parameter: Sendable {
 }
 
 extension ShellError {
-  package static func noRevision(_ word: Word, withTimes: Bool) -> ShellError {
+  package static func badRevision(_ word: Word, withTimes: Bool) -> ShellError {
     ShellError(
       "bad revision \"\(word.shown)\"",
       remedy: withTimes
@@ -198,15 +198,15 @@ extension Parameter {
         throw refuse("expected the number of a watch")
       }
     case .lease:
-      guard Numbers.lease(word.text) != nil else {
+      guard Numbers.hexID(word.text) != nil else {
         throw .badLease("bad lease ID arg", word, word.shown)
       }
     case .duration:
       guard Numbers.duration(word.text) != nil else { throw refuse("expected a duration such as 5s, 1m30s or 500ms") }
-    case .file where word.bytes.isEmpty && !word.isArgument:
+    case .file where word.bytes.isEmpty && !word.isFromCommandLine:
       throw .badArguments("the file name is empty", at: word)
     case .revision where isStart:
-      guard TypedRevision(word.bytes, withTimes: true) != nil else { throw .noRevision(word, withTimes: false) }
+      guard TypedRevision(word.bytes, withTimes: true) != nil else { throw .badRevision(word, withTimes: false) }
     // A single choice is a keyword, such as the `=` of `let`, which is checked elsewhere.
     case .choice(let choices) where choices.count > 1:
       guard choices.contains(word.text) else { throw refuse("expected one of \(choices.joined(separator: ", "))") }

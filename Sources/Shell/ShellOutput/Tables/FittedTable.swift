@@ -158,6 +158,6 @@ extension Records {
 
   fileprivate var sortedRows: [[Field]] {
     guard let position = layout.sortColumn.flatMap(names.firstIndex(of:)) else { return rows }
-    return rows.sorted { $0[position].text().isListed(before: $1[position].text()) }
+    return rows.sorted { $0[position].text().sortsNaturally(before: $1[position].text()) }
   }
 }

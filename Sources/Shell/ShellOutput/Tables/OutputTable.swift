@@ -50,7 +50,7 @@ struct OutputTable {
 
   /// The status of endpoints, with 16 columns if one of them runs etcd 3.6 or later, and else with 10.
   private static func status(of endpoints: [EndpointStatus]) -> (headings: [String], rows: [[String]]) {
-    let hasEtcd36Fields = endpoints.contains { $0.isDetailed }
+    let hasEtcd36Fields = endpoints.contains { $0.hasEtcd36Fields }
     var headings = ["endpoint", "ID", "version"]
     if hasEtcd36Fields { headings.append("storage version") }
     headings.append("db size")

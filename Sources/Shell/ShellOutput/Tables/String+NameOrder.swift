@@ -1,6 +1,6 @@
 extension String {
   /// The order of names for a person: `node-2` comes before `node-10`, and a missing name comes last.
-  package func isListed(before other: String) -> Bool {
+  package func sortsNaturally(before other: String) -> Bool {
     if isEmpty || other.isEmpty { return !isEmpty }
     return withPaddedNumbers < other.withPaddedNumbers
   }

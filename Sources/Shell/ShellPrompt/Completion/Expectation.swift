@@ -30,7 +30,7 @@ extension Translator {
   /// True after a redirection operator, unless the command treats it as text.
   func expectsFile(at line: TypedLine) -> Bool {
     guard let sign = line.words.last?.sign, sign != .pipe else { return false }
-    return translate(command: Statement(words: line.words + [Word(line.typed)])).line.tailCount > 0
+    return translate(command: Statement(words: line.words + [Word(line.typed)])).line.tailWordCount > 0
   }
 }
 

@@ -112,7 +112,7 @@ struct PromptInterpreter: Sendable {
   /// Handles `export`, and the prompt's own `ETCDCTL_NAME=VALUE` and `unset ETCDCTL_NAME`. Returns false otherwise.
   private func updateEnvironment(_ command: Translation) async throws -> Bool {
     let words = command.typed.words.drop { $0.text == "$" }  // Skips a pasted shell prompt.
-    guard words.contains(where: \.namesClientVariable) else { return false }
+    guard words.contains(where: \.isClientVariable) else { return false }
     if case .export = command.kind {
       try await runbook.check(command.line, of: command.kind)
     } else if words.allSatisfy({ $0.assignment != nil }) {

@@ -38,7 +38,7 @@ enum ExtraArguments {
   static func commandPerName(_ statement: Statement, _ table: CommandTable, _ settings: Settings) -> [Statement] {
     let words = statement.words
     let name = words[0].text
-    guard statement.tail == nil, !statement.isBackground, statement.separatingOperators == nil,
+    guard statement.tail == nil, !statement.isBackground, statement.withOperatorsSeparated == nil,
       settings.aliases[name] == nil
     else { return [statement] }
     // Prefer separate `get`s to the transaction that `translate` makes, because only they report a missing key.

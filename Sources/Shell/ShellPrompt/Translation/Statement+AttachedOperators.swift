@@ -9,7 +9,7 @@ extension Statement {
 
   /// The statement with its attached operators read as a Unix shell would: `ls /app|wc -l` gets a pipe, and
   /// `2>/dev/null` is dropped. Nil if there is no such operator, or the command is not one of `readingCommands`.
-  var separatingOperators: Statement? {
+  var withOperatorsSeparated: Statement? {
     guard let name = words.first?.text.prefix(while: { $0 != "|" }), Self.readingCommands.contains(String(name)) else {
       return nil
     }

@@ -58,7 +58,7 @@ enum UnixSpelling {
   /// `NAME=VALUE`, as runbooks use it to define their endpoints.
   private static func assignment(_ typed: [Word]) -> Rewrite? {
     let words = Array(typed.drop { $0.text == "export" })
-    guard words.count == 1, words[0].verbatim == nil, !words[0].bytes.contains(UInt8(ascii: "`")),
+    guard words.count == 1, words[0].sourceIfLossy == nil, !words[0].bytes.contains(UInt8(ascii: "`")),
       let (name, value) = words[0].assignment
     else { return nil }
     return Rewrite(

@@ -55,7 +55,7 @@ package struct ScreenLine: Sendable, Equatable, ExpressibleByStringInterpolation
   }
 
   /// Wraps the line into rows of at most this width, breaking at any character.
-  package func cut(to columns: Int) -> [ScreenLine] {
+  package func hardWrapped(to columns: Int) -> [ScreenLine] {
     var rows = [ScreenLine()]
     var usedColumns = 0
     for piece in pieces {

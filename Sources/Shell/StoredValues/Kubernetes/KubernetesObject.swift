@@ -24,7 +24,7 @@ package struct KubernetesObject {
   private static let versionField = Array(#"apiVersion":"#.utf8)
 
   /// A cheap test of whether a value starts like an object. The API server always writes an object's type first.
-  package static func mayBe(_ value: Data) -> Bool {
+  package static func hasObjectPrefix(_ value: Data) -> Bool {
     value.withUnsafeBytes { bytes in
       let first = bytes.first
       guard first == mark[0] || first == Document.cborMark[0] || first == UInt8(ascii: "{") else { return false }
@@ -34,7 +34,9 @@ package struct KubernetesObject {
 
   /// Decodes a stored value. Returns nil if it is not a Kubernetes object.
   package init?(_ value: Data) {
-    guard Self.mayBe(value) || value.withUnsafeBytes({ $0.contains(text: Self.versionField) }) else { return nil }
+    guard Self.hasObjectPrefix(value) || value.withUnsafeBytes({ $0.contains(text: Self.versionField) }) else {
+      return nil
+    }
     if value.starts(with: Self.mark) {
       var decoder = ProtobufDecoder()
       guard let envelope = Self.envelope(of: value), let document = decoder.object(in: envelope)
@@ -82,10 +84,10 @@ package struct KubernetesObject {
 
   /// The object as `kubectl get -o yaml` prints it.
   ///
-  /// - Parameter showsManagers: like kubectl's `--show-managed-fields`.
-  package func yaml(showsManagers: Bool = false) -> [UInt8] {
+  /// - Parameter showsManagedFields: like kubectl's `--show-managed-fields`.
+  package func yaml(showsManagedFields: Bool = false) -> [UInt8] {
     var shown = document
-    if !showsManagers { shown["metadata"]?["managedFields"] = nil }
+    if !showsManagedFields { shown["metadata"]?["managedFields"] = nil }
     return shown.sortedYAML
   }
 }

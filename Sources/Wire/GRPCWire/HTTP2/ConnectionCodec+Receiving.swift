@@ -91,7 +91,7 @@ extension ConnectionCodec {
 
   /// Rate-limits frames that have no effect, so that a peer can't flood the connection with them.
   mutating func rateLimitNoOpFrame(now: UInt64) throws(HTTP2Error) {
-    guard limits.idleFrames.take(now: now) else {
+    guard limits.noOpFrames.take(now: now) else {
       throw HTTP2Error(.enhanceYourCalm, "too many empty frames")
     }
   }

@@ -60,7 +60,7 @@ extension ConnectionCodec {
     sendWindow -= length
     stream.sendWindow -= length
     stream.hasSentData = true
-    pingPolicy?.sent()
+    pingPolicy?.recordHeadersOrDataSent()
   }
 
   /// Discards the unsent data of a stream.
@@ -140,7 +140,7 @@ extension ConnectionCodec {
   mutating func sendHeaders(_ list: HeaderList, on id: UInt32, endStream: Bool) {
     output.writeHeaderBlock(
       headers.encode(list), stream: id, endStream: endStream, maxFrameSize: peerSettings.maxFrameSize)
-    pingPolicy?.sent()
+    pingPolicy?.recordHeadersOrDataSent()
   }
 
   private mutating func sendingEnded(_ stream: Stream) {

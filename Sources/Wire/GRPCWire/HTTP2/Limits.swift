@@ -36,7 +36,7 @@ struct Limits {
   /// The minimum time between a client's PINGs, in nanoseconds (server role). See ``PingPolicy``.
   var minPingInterval: UInt64?
   /// Rate-limits frames that have no effect: empty DATA, PRIORITY, unknown types, frames for closed streams.
-  var idleFrames = TokenBucket(burst: 10_000, perSecond: 1000)
+  var noOpFrames = TokenBucket(burst: 10_000, perSecond: 1000)
 }
 
 extension Limits {

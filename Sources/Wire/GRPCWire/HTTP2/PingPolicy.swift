@@ -13,7 +13,7 @@ struct PingPolicy {
     self.minInterval = minInterval
   }
 
-  mutating func sent() {
+  mutating func recordHeadersOrDataSent() {
     hasSentSincePing = true
   }
 

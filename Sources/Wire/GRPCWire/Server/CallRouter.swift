@@ -23,13 +23,13 @@ public protocol CallReceiver: AnyObject {
   func writable()
   /// The server is about to stop. Calls without an end of their own, such as watches, must end now, so that their clients
   /// can reconnect to another server. Other calls have time to finish.
-  func serverStops()
+  func serverWillStop()
 }
 
 extension CallReceiver {
   public func ended(_ status: GRPCStatus) {}
   public func writable() {}
-  public func serverStops() {}
+  public func serverWillStop() {}
 }
 
 /// Accepts no gRPC calls, for a port that serves only HTTP.

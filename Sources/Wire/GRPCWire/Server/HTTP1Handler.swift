@@ -133,7 +133,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
     exchange.contentFollows = contentFollows
     state = contentFollows ? .streaming(exchange) : .answering(exchange)
     service.http.open(request, exchange)
-    if isShuttingDown { exchange.serverStops() }
+    if isShuttingDown { exchange.serverWillStop() }
   }
 
   // MARK: Responses
@@ -288,7 +288,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
     switch event {
     case ListenerEvent.shuttingDown:
       isShuttingDown = true
-      if case .idle = state { closeAfterResponses() } else { openExchange?.serverStops() }
+      if case .idle = state { closeAfterResponses() } else { openExchange?.serverWillStop() }
     case ChannelEvent.inputClosed:
       closeAfterResponses()
     default: break

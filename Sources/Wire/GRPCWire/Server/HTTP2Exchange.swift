@@ -37,7 +37,7 @@ final class HTTP2Exchange: HTTPTransport {
     guard let request = incoming?.request else { return }
     let exchange = beginResponse(to: request)
     handler.service.http.open(request, exchange)
-    if handler.isShuttingDown { exchange.serverStops() }
+    if handler.isShuttingDown { exchange.serverWillStop() }
   }
 
   /// The stream has ended.

@@ -9,7 +9,7 @@ public final class HTTPExchange {
   /// Called when more can be written, after `isWritable` was false.
   public var onWritable: (() -> Void)?
   /// Called when the server is about to stop. A response that doesn't end by itself must end now.
-  public var onServerStops: (() -> Void)?
+  public var onServerWillStop: (() -> Void)?
   /// Whether the request's content will arrive in parts.
   public internal(set) var contentFollows = false
   /// Called with each part of the request's content, and with nil at the end.
@@ -77,7 +77,7 @@ public final class HTTPExchange {
   func close() {
     guard detach() != nil else { return }
     let callback = onClosed
-    (onClosed, onWritable, onServerStops) = (nil, nil, nil)
+    (onClosed, onWritable, onServerWillStop) = (nil, nil, nil)
     callback?()
   }
 
@@ -87,7 +87,7 @@ public final class HTTPExchange {
     onWritable?()
   }
 
-  func serverStops() { onServerStops?() }
+  func serverWillStop() { onServerWillStop?() }
 
   private func detach() -> (any HTTPTransport)? {
     defer { transport = nil }

@@ -154,7 +154,7 @@ extension ServerCall {
     receiver?.writable()
   }
 
-  public func serverStops() { receiver?.serverStops() }
+  public func serverWillStop() { receiver?.serverWillStop() }
 }
 
 /// Observes a call, on the call's event loop.

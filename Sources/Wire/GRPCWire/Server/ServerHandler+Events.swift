@@ -92,7 +92,7 @@ extension ServerHandler {
       transport: HTTP2Call(stream: stream, handler: self))
     calls[stream] = call
     guard call.open(service.calls) else { return call.finish(unknownMethodStatus(head.path)) }
-    if isShuttingDown { call.serverStops() }
+    if isShuttingDown { call.serverWillStop() }
     if let deadline = call.deadline, !call.hasEnded { setTimer(deadline) }
   }
 

@@ -55,8 +55,8 @@ final class ServerHandler: CodecHandler {
   private func shutDown() {
     isShuttingDown = true
     codec.shutDown()
-    for (_, call) in calls.sorted(by: { $0.key < $1.key }) { call.serverStops() }
-    for (_, exchange) in exchanges.sorted(by: { $0.key < $1.key }) { exchange.exchange?.serverStops() }
+    for (_, call) in calls.sorted(by: { $0.key < $1.key }) { call.serverWillStop() }
+    for (_, exchange) in exchanges.sorted(by: { $0.key < $1.key }) { exchange.exchange?.serverWillStop() }
     flush()
     handleEvents()
     // Wait only a second for the reply to the shutdown PING, because the client's machine may be down.

@@ -101,7 +101,7 @@ public struct ParsedCertificate: Sendable, Equatable {
 
 // Individual checks for a diagnosis. Only ``CertificateVerifier`` decides whether a certificate is accepted.
 extension ParsedCertificate {
-  public func names(_ host: String) -> Bool { AllowedName(host).isIn(self) }
+  public func matches(host: String) -> Bool { AllowedName(host).isIn(self) }
 
   public func allows(_ usage: CertificateUsage) -> Bool { extensions.allows(usage) }
 

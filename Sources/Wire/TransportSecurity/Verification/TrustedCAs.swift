@@ -29,7 +29,7 @@ public struct TrustedCAs: Sendable {
   /// The CAs that this machine trusts; possibly none.
   ///
   /// - Parameter flag: the flag with which the user could specify other CAs, for error messages.
-  public init(systemOr flag: String) {
+  public init(systemCAsSuggesting flag: String) {
     forServers = SystemCAs.read()
     forClients = forServers
     self.flag = flag
@@ -46,7 +46,7 @@ public struct TrustedCAs: Sendable {
     -> TrustedCAs
   {
     if let file { return try TrustedCAs(file: file, from: flag, containing: bytes) }
-    let system = TrustedCAs(systemOr: flag)
+    let system = TrustedCAs(systemCAsSuggesting: flag)
     guard system.forServers.isEmpty else { return system }
     throw EtcdError(
       .invalidArgument, "no certificate can be verified",

@@ -32,7 +32,7 @@ enum LongHistoryCheck {
 
     // The last revision has an event, so that every release gets slices.
     found = []
-    let end = try await Replay(range: .all, etcd: counting, known: 5501, last: 5501).run(from: 2) {
+    let end = try await Replay(range: .all, etcd: counting, knownEvent: 5501, last: 5501).run(from: 2) {
       found.append($0.revision)
     }
     #expect(end == .complete)

@@ -45,7 +45,7 @@ struct LineSource {
   var random: SeededGenerator
   let folder: TemporaryFolder
   let isStrict: Bool
-  let isAttended: Bool
+  let isTypedAtPrompt: Bool
   var fileCount = 0
 
   /// The variables of each session. Their values mean something when they are typed.
@@ -179,7 +179,7 @@ struct LineSource {
   private mutating func reading(_ ledger: Ledger) -> JudgedLine {
     let (key, directory) = (key(ledger), one(of: FaultyEtcd.directories + ["/"]))
     let revision = Int64.random(in: 1...ledger.now.revision, using: &random)
-    let past = one(of: [" --rev \(revision)"] + (isAttended ? ["@\(revision)"] : []))
+    let past = one(of: [" --rev \(revision)"] + (isTypedAtPrompt ? ["@\(revision)"] : []))
     func line(
       _ text: String, at revision: Int64? = nil, narrows: Bool = false,
       _ lines: @escaping @Sendable (Ledger.State, Ledger) -> [String]?

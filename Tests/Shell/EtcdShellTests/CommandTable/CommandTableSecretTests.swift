@@ -51,7 +51,7 @@ struct CommandTableSecretTests {
         let node = try EtcdNode.boot()
         _ = try await node.txn(TxnRequest([.put(key, value), .put("/copy", value)]))
         let stage = try Stage(on: node)
-        stage.session.changeVariables { $0.give(Array("hunter2".utf8), as: "PASSWORD") }
+        stage.session.changeVariables { $0.setParameter(Array("hunter2".utf8), as: "PASSWORD") }
         let line = command.line(flag, key: key)
         let outcome = await stage.run(line)
         #expect(!outcome.errors.contains("hunter2"), "\(line): \(outcome.errors)")

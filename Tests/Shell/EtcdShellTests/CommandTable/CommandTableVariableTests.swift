@@ -67,7 +67,7 @@ struct CommandTableVariableTests {
       await stage.run("cd \(write.directory)")
       // Only these two have a meaning of their own outside strict mode.
       for value in Self.values where isStrict || value == "" || value == ".." {
-        stage.session.changeVariables { $0.give(Array(value.utf8), as: "v") }
+        stage.session.changeVariables { $0.setParameter(Array(value.utf8), as: "v") }
         let outcome = await stage.run(write.line)
         let after = try await stage.contents()
         let changed = Set(before.keys).union(after.keys).filter { before[$0] != after[$0] }.sorted()

@@ -42,7 +42,7 @@ struct Judge {
     captured.session.change { ($0.isReadOnly, $0.isStrict) = (isReadOnly, isStrict) }
     captured.session.giveJudgedVariables()
     self.isReadOnly = isReadOnly
-    lines = LineSource(random: random, folder: folder, isStrict: isStrict, isAttended: person != nil)
+    lines = LineSource(random: random, folder: folder, isStrict: isStrict, isTypedAtPrompt: person != nil)
     transcript = ["seed \(seed), \(captured.session.mode), strict: \(isStrict), read-only: \(isReadOnly), \(setting)"]
   }
 
@@ -93,7 +93,7 @@ struct Judge {
     session.console.flush()
     let printed = String(sink.output.utf8.dropFirst(output))!
     let trial = Trial(
-      line: line, isDryRun: isDryRun, isReadOnly: isReadOnly, isAttended: person != nil, setting: etcd.setting,
+      line: line, isDryRun: isDryRun, isReadOnly: isReadOnly, isTypedAtPrompt: person != nil, setting: etcd.setting,
       ledger: etcd.ledger, start: start, events: etcd.events, undone: journal.last, exchange: person?.exchange,
       output: try file.map { try String(contentsOfFile: $0, encoding: .utf8) } ?? printed,
       errors: String(sink.errors.utf8.dropFirst(errors))!,

@@ -43,7 +43,7 @@ struct ScriptJudgeTests {
       faults = one(of: [], [.otherWriter], [.otherWriter], FaultyEtcd.Fault.allCases, [.lostAnswer], [.interrupt])
       isStrict = one(of: true, false)
       let (count, etcd) = (one(of: 1, 2, 3, 6), try await node())
-      var lines = LineSource(random: random, folder: folder, isStrict: isStrict, isAttended: false)
+      var lines = LineSource(random: random, folder: folder, isStrict: isStrict, isTypedAtPrompt: false)
       for _ in 0..<count {
         let key = lines.key(etcd.ledger)
         switch Int.random(in: 0..<25, using: &lines.random) {

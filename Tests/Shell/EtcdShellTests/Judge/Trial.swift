@@ -19,7 +19,7 @@ struct Trial {
   let line: JudgedLine
   let isDryRun: Bool
   let isReadOnly: Bool
-  let isAttended: Bool
+  let isTypedAtPrompt: Bool
   let setting: FaultyEtcd.Setting
   let ledger: Ledger
   /// The index of the state in which the line began.
@@ -85,7 +85,7 @@ struct Trial {
   private var mustSucceed: Bool {
     let state = ledger.states[start]
     guard events.faults.isEmpty, line.pastRevision ?? .max >= ledger.compacted, intended(in: state) != nil,
-      line.names.allSatisfy(setting.permits) || line.narrows && isAttended && line.names == ["/"]
+      line.names.allSatisfy(setting.permits) || line.narrows && isTypedAtPrompt && line.names == ["/"]
     else { return false }
     switch line.meaning {
     case .prints(let lines): return lines(readable(state), ledger) != nil
@@ -102,7 +102,7 @@ struct Trial {
 
   private func readable(_ state: Ledger.State) -> Ledger.State {
     var state = state
-    if line.narrows, isAttended { state.keys = state.keys.filter { setting.permits($0.key) } }
+    if line.narrows, isTypedAtPrompt { state.keys = state.keys.filter { setting.permits($0.key) } }
     return state
   }
 
@@ -179,7 +179,8 @@ struct Trial {
     if errors.contains("the remaining keys come from a later revision") { return nil }
     let printed = output.split(separator: "\n").map(String.init)
     let right = ledger.states[start...].map { lines(readable($0), ledger) }
-    if line.narrows, isAttended, !setting.permits(line.names[0]), !errors.contains("has read permission only for") {
+    if line.narrows, isTypedAtPrompt, !setting.permits(line.names[0]), !errors.contains("has read permission only for")
+    {
       return "it does not say that keys are left out"
     }
     return right.contains(printed) ? nil : "the model prints \(right[0].map { "\($0)" } ?? "an error")"

@@ -124,7 +124,7 @@ struct AuthenticationTests {
     let reports = Atomic(0)
     let ann = try RemoteEtcd(server.clientURL) {
       $0.user = .init(name: "ann", password: "pw")
-      $0.userIsIgnored = { reports.add(1, ordering: .relaxed) }
+      $0.onAuthDisabled = { reports.add(1, ordering: .relaxed) }
     }
     _ = try await ann.put(PutRequest("/ann/a", "1"))
     #expect(try await ann.range(RangeRequest("/ann/a")).values == ["1"])

@@ -20,7 +20,7 @@ import Testing
     let etcd = try RemoteEtcd("127.0.0.1:\(relay.port)") { $0.roster = roster }
     _ = try await etcd.put(PutRequest("a", "1"))
     _ = try await etcd.memberList(MemberListRequest())
-    #expect(!etcd.connector.hasOthers)
+    #expect(!etcd.connector.canFailOver)
     try await eventually {
       await etcd.learnMembers()
       return etcd.connector.endpoints.count == 3
@@ -39,7 +39,7 @@ import Testing
       [Member(1, at: given), Member(2, at: other.clientURL)], from: header, at: try Endpoint(given))
     let etcd = try RemoteEtcd(given) {
       ($0.roster, $0.user) = (roster, .init(name: "joe", password: "secret"))
-      $0.userIsIgnored = { Issue.record("the other cluster has got the password") }
+      $0.onAuthDisabled = { Issue.record("the other cluster has got the password") }
     }
     let refusal = await failure { () async throws(EtcdError) in try await etcd.put(PutRequest("a", "1")) }
     #expect(

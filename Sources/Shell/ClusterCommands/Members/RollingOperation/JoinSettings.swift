@@ -103,7 +103,7 @@ struct JoinSettings {
   }
 
   private func isSetOutsideFile(_ setting: Setting) -> Bool {
-    installation?.settingsElsewhere.contains(setting.flag) == true
+    installation?.settingsInOtherSyntax.contains(setting.flag) == true
   }
 
   private func line(_ setting: Setting) -> String {

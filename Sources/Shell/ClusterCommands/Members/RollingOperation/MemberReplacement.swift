@@ -87,7 +87,7 @@ struct MemberReplacement {
     try await addition.run(after: cluster)
   }
 
-  private static func normalized(_ urls: [String]) throws -> [String] { try EtcdURL.ofMember(urls).map(\.text) }
+  private static func normalized(_ urls: [String]) throws -> [String] { try EtcdURL.peerURLs(urls).map(\.text) }
 
   private func run(after preflight: Observation) async throws {
     invocation.informIfDistributionManagesMembers()
@@ -184,7 +184,7 @@ struct MemberReplacement {
 
   private func removalStep(of old: Member, _ cluster: Observation) -> String {
     var text = "remove \(old.title) at \(old.peerUrls.joined(separator: ","))"
-    if !cluster.works(old) { text += ", which \(cluster.stateInPlan(of: old))" }
+    if !cluster.works(old) { text += ", which \(cluster.stateForScripts(of: old))" }
     return text
   }
 
@@ -304,7 +304,7 @@ struct MemberReplacement {
 
   private func start(_ new: Member, on operation: RollingOperation) async throws {
     guard new.name.isEmpty else { return }  // A member that has a name has already started.
-    invocation.session.nameMember(new.id, name)
+    invocation.session.recordAddedMember(new.id, name)
     if let lab = operation.lab {
       lab.name(new.id, name)
       if lab.members.contains(where: { $0.id == new.id && $0.condition == .up }) { return }

@@ -140,7 +140,7 @@ private struct MemberRestart {
     for member in members {
       var text = "restart \(member.title)"
       if !cluster.works(member) {
-        text += " (it \(cluster.stateInPlan(of: member)))"
+        text += " (it \(cluster.stateForScripts(of: member)))"
       } else if let uptime = cluster.uptime(of: member) {
         text += " (\(uptime))"
       }

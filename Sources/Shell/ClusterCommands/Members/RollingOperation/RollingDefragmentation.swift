@@ -124,7 +124,7 @@ struct RollingDefragmentation {
     // Some members seemed to be defragmented already. Verify this against the size of a freshly defragmented member.
     let cluster = await operation.observe()
     let larger = plan.probablyDefragmented.filter {
-      !DefragmentationPlan.isAsSmall(cluster.probe(of: $0)?.size ?? .max, as: defragmentedSize)
+      !DefragmentationPlan.isRoughlyAsSmall(cluster.probe(of: $0)?.size ?? .max, as: defragmentedSize)
     }
     for member in plan.probablyDefragmented where !larger.contains(member) {
       let note = operation.invocation.sentence(

@@ -104,7 +104,7 @@ final class RollingOperation: Sendable {
     try await invocation.confirm(question, otherwise: "nothing was changed")
     invocation.console.flush()
     if plan.needsCluster { try await invocation.session.growIntoCluster() }
-    try await invocation.accountingForSignals {
+    try await invocation.cancellingOnSignal {
       let operation = RollingOperation(invocation, try await ClusterClient(for: invocation, after: cluster), cluster)
       var failure: (any Error)?
       do { try await steps(operation) } catch { failure = operation.addingNextSteps(to: error) }
