@@ -10,7 +10,7 @@ import Testing
 @testable import ShellTestSupport
 
 @Suite("watch", .timeLimit(.minutes(5)))
-struct WatchTests {
+struct WatchCommandTests {
   @Test("A watch in a pipe reports an outage and a wipe at once, and continues on the new history")
   func watchAtPrompt() async throws {
     let server = try await RealEtcd.start(.etch)
