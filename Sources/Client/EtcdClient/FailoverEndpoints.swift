@@ -1,4 +1,3 @@
-import EtcdAPI
 import GRPCWire
 
 /// The members that may take the place of a client's given endpoints.

@@ -1,4 +1,3 @@
-import Essentials
 import EtcdAPI
 
 /// The Raft consensus algorithm, for one member of a cluster.

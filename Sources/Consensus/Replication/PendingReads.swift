@@ -1,5 +1,4 @@
 import Essentials
-import EtcdAPI
 import Raft
 
 /// Reads that wait until the state is recent enough.

@@ -1,6 +1,5 @@
 import EtcdAPI
 import EtcdServer
-import GRPCWire
 import Logging
 import NIOCore
 

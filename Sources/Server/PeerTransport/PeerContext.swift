@@ -1,5 +1,4 @@
 import Dispatch
-import EtcdAPI
 import EtcdServer
 import Logging
 import NIOCore

@@ -1,5 +1,4 @@
 import EtcdAPI
-import EtcdServer
 import GRPCWire
 
 /// The headers by which members identify themselves in every request (etcd's rafthttp).

@@ -1,4 +1,3 @@
-import DiskIO
 import EtcdAPI
 import EtcdServer
 import GRPCWire

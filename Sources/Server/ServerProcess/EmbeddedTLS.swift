@@ -1,7 +1,6 @@
 import DiskIO
 import Essentials
 import EtcdAPI
-import EtcdServer
 import NIOSSL
 import Platform
 import TransportSecurity

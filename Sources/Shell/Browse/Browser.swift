@@ -1,9 +1,7 @@
 import Essentials
 import EtcdAPI
 import Keyspace
-import ShellCore
 import ShellFlags
-import ShellLanguage
 import ShellOutput
 import ShellTerminal
 

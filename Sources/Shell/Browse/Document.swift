@@ -1,5 +1,4 @@
 import Essentials
-import ShellLanguage
 import ShellOutput
 import ShellTerminal
 

@@ -1,4 +1,3 @@
-import Essentials
 import ShellTerminal
 
 /// The browser's list of leases, with the details of those that have been on the screen.

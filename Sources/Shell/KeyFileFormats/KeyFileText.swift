@@ -1,7 +1,5 @@
 import Documents
-import Essentials
 import EtcdAPI
-import GoText
 import JSONSyntax
 import ShellInput
 import ShellLanguage

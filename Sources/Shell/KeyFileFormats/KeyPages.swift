@@ -1,7 +1,6 @@
 import Essentials
 import EtcdAPI
 import Keyspace
-import ShellLanguage
 
 /// What a source of keys contained, which explains why it may have yielded no keys.
 package enum SourceContent {

@@ -1,6 +1,3 @@
-import EtcdAPI
-import ShellLanguage
-
 /// Finds the name that was probably meant by a mistyped one.
 package enum NearMiss {
   /// The closest of the names: one that starts with the typed text, or differs in at most a third of its letters.

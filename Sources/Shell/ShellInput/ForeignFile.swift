@@ -1,5 +1,3 @@
-import ShellLanguage
-
 /// A compressed file or an archive that was given in place of its contents.
 package struct ForeignFile {
   /// The number of bytes at the start of a file that identify its type.

@@ -1,5 +1,4 @@
 import EtcdAPI
-import MVCC
 
 /// The alarms that members have raised, in order of alarm and member.
 public struct AlarmSet: Sendable, Equatable {

@@ -1,4 +1,3 @@
-import Essentials
 import Keyspace
 
 // Inspects the machine that `--local` refers to, if its member doesn't serve, has just started or may have split off.

@@ -1,6 +1,5 @@
 import Essentials
 import EtcdAPI
-import Keyspace
 
 // The requests that are sent to a single endpoint.
 extension Examiner {

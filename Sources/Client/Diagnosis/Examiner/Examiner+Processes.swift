@@ -1,5 +1,4 @@
 import Essentials
-import EtcdAPI
 import Keyspace
 import Platform
 

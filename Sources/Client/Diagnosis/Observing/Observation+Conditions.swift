@@ -1,6 +1,4 @@
 import EtcdAPI
-import EtcdClient
-import Keyspace
 
 // Decides whether a member is up, down or unknown. Verdicts, member counts and safety checks all use these conditions.
 extension Observation {

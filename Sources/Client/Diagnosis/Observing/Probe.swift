@@ -1,5 +1,4 @@
 import EtcdAPI
-import Keyspace
 
 /// The responses from one endpoint, or the reason why there were none.
 package struct Probe: Sendable {

@@ -1,5 +1,4 @@
 import EtcdAPI
-import Keyspace
 
 // Rules about whether the members have the same data.
 extension Rules {

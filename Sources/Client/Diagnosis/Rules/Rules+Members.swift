@@ -1,5 +1,4 @@
 import EtcdAPI
-import Keyspace
 
 // Rules about members that don't respond, or can't be checked.
 extension Rules {

@@ -1,5 +1,3 @@
-import Keyspace
-import Essentials
 import EtcdAPI
 
 /// The rules of a diagnosis. Each is a pure function from an observation to findings; ``Diagnosis`` lists them.

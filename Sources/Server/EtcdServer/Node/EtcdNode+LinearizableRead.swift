@@ -1,5 +1,3 @@
-import EtcdAPI
-
 extension EtcdNode {
   /// Waits until the state has everything that was acknowledged before this call, on any member.
   ///

@@ -1,6 +1,5 @@
 import DiskIO
 import EtcdAPI
-import EtcdState
 
 /// A node's connections to the other members of its cluster, over the network or within one process.
 ///

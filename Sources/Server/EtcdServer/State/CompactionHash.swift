@@ -1,4 +1,3 @@
-import EtcdState
 import MVCC
 
 /// The hash of the history up to a revision, taken just before that revision was compacted. As in etcd, members keep

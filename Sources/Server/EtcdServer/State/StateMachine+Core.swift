@@ -1,4 +1,3 @@
-import EtcdAPI
 import EtcdState
 import MVCC
 

@@ -1,4 +1,3 @@
-import EtcdAPI
 import MVCC
 
 /// Removes compacted revisions in the background.

@@ -1,4 +1,3 @@
-import BoltFile
 import DiskIO
 import EtcdAPI
 import EtcdState

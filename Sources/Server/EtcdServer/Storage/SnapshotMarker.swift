@@ -1,4 +1,3 @@
-import DiskIO
 import Essentials
 import EtcdAPI
 import EtcdState

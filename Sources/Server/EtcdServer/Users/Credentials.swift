@@ -1,5 +1,4 @@
 import AccessControl
-import DiskIO
 import EtcdAPI
 import Logging
 

@@ -1,5 +1,4 @@
 import EtcdAPI
-import EtcdServer
 import EtcdState
 import GRPCWire
 import NIOCore

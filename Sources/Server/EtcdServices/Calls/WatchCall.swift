@@ -1,6 +1,5 @@
 import EtcdAPI
 import EtcdServer
-import EtcdState
 import GRPCWire
 import NIOCore
 import Synchronization

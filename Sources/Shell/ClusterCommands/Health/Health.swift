@@ -2,7 +2,6 @@ import Diagnosis
 import Essentials
 import GoText
 import ShellCore
-import ShellLanguage
 import ShellOutput
 
 extension Command {

@@ -1,5 +1,4 @@
 import Diagnosis
-import EtcdAPI
 import GoText
 import LineEditing
 import ShellLanguage

@@ -2,7 +2,6 @@ import DiskIO
 import Platform
 import ShellCore
 import ShellFlags
-import ShellLanguage
 
 /// The lock that etcd holds on its backend file while it runs.
 final class BackendLock: Sendable {

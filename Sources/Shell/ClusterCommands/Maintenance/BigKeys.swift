@@ -4,7 +4,6 @@ import GoText
 import Keyspace
 import ShellCore
 import ShellFlags
-import ShellLanguage
 import ShellOutput
 import ShellTerminal
 

@@ -1,4 +1,3 @@
-import Diagnosis
 import DiskIO
 import EtcdAPI
 import GoText

@@ -3,7 +3,6 @@ import Diagnosis
 import EtcdAPI
 import EtcdClient
 import ShellCore
-import ShellFlags
 import ShellLanguage
 
 extension GuidedRestore {

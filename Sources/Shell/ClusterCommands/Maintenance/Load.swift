@@ -1,5 +1,4 @@
 import EtcdAPI
-import ShellLanguage
 import Synchronization
 
 /// Makes calls from many clients, at a steady rate or as fast as possible, and measures how long each took.

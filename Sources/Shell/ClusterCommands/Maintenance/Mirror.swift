@@ -1,7 +1,6 @@
 import Essentials
 import EtcdAPI
 import Keyspace
-import ShellLanguage
 import Synchronization
 
 /// Copies the keys of one cluster to another, and then every change.

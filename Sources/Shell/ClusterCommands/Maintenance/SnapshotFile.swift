@@ -4,7 +4,6 @@ import Crypto
 import DiskIO
 import Essentials
 import EtcdAPI
-import GoText
 import ShellInput
 import ShellLanguage
 import ShellOutput

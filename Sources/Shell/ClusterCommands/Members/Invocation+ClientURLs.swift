@@ -1,5 +1,4 @@
 import ShellCore
-import ShellOutput
 import ShellTerminal
 
 extension Invocation {

@@ -1,6 +1,5 @@
 import Diagnosis
 import EtcdAPI
-import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage

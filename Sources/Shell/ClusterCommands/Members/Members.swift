@@ -1,11 +1,9 @@
 import Diagnosis
 import EtcdAPI
-import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellOutput
-import ShellTerminal
 
 extension Command {
   static let peerURLs = Flag.text(

@@ -1,6 +1,5 @@
 import Diagnosis
 import Documents
-import EtcdAPI
 import Keyspace
 
 /// What a configuration says about how to reach a cluster. All paths are paths on the host, outside any container.

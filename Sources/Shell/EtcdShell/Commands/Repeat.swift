@@ -1,5 +1,4 @@
 import ShellCore
-import ShellLanguage
 
 extension Command {
   static let `repeat` = Command(

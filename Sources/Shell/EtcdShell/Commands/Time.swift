@@ -1,7 +1,5 @@
 import EtcdAPI
 import ShellCore
-import ShellLanguage
-import ShellOutput
 
 extension Command {
   static let time = Command(

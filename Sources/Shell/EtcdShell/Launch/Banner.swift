@@ -1,7 +1,6 @@
 import EtcdAPI
 import Keyspace
 import ShellCore
-import ShellLanguage
 import ShellOutput
 import ShellTerminal
 

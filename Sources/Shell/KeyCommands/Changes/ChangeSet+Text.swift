@@ -1,6 +1,5 @@
 import Keyspace
 import ShellCore
-import ShellLanguage
 import ShellOutput
 
 extension KeyChange.Kind {

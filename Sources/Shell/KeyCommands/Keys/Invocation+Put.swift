@@ -2,7 +2,6 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellFlags
-import ShellLanguage
 
 extension Invocation {
   /// Puts a key if the condition holds, and attaches it to a new lease if it has a time to live.

@@ -2,7 +2,6 @@ import StoredValues
 import Documents
 import Essentials
 import EtcdAPI
-import GoText
 import Keyspace
 import ShellCore
 import ShellFlags

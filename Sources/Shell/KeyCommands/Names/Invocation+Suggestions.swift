@@ -1,8 +1,6 @@
 import Essentials
 import EtcdAPI
-import Keyspace
 import ShellCore
-import ShellLanguage
 
 extension Invocation {
   /// Builds a suggested command with `keys` as its last arguments. To amend the current command, use `correctedLines`.

@@ -3,7 +3,6 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellFlags
-import ShellLanguage
 import ShellOutput
 
 extension Command {

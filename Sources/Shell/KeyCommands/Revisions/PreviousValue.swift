@@ -3,7 +3,6 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
-import ShellOutput
 
 extension Invocation {
   /// The revision that wrote a key's previous value or, if that is compacted, the last revision with that value.

@@ -1,4 +1,3 @@
-import Essentials
 import EtcdAPI
 import Keyspace
 import ShellCore

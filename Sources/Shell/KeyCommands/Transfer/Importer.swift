@@ -7,7 +7,6 @@ import ShellCore
 import ShellFlags
 import ShellInput
 import ShellLanguage
-import ShellOutput
 
 /// Computes the changes of an import. `import` writes them, and its dry run and `diff --with` show them.
 struct Importer {

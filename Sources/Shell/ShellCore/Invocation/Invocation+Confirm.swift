@@ -1,7 +1,6 @@
 import EtcdAPI
 import GoText
 import Keyspace
-import ShellFlags
 import ShellInput
 import ShellLanguage
 import ShellOutput

@@ -1,6 +1,5 @@
 import Essentials
 import EtcdAPI
-import Keyspace
 import ShellFlags
 import ShellLanguage
 

@@ -1,5 +1,4 @@
 import Essentials
-import EtcdAPI
 import Keyspace
 
 /// Key counts for a typed name and for similar names, used to detect a missing leading slash or a directory.

@@ -1,7 +1,6 @@
 import Essentials
 import EtcdAPI
 import Keyspace
-import ShellLanguage
 import ShellOutput
 
 /// Maps times to revisions in a Kubernetes cluster. etcd stores no timestamps, but Kubernetes components renew their

@@ -4,7 +4,6 @@ import Keyspace
 import Platform
 import ShellFlags
 import ShellLanguage
-import ShellTerminal
 
 func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 

@@ -1,7 +1,6 @@
 import EtcdAPI
 import GoText
 import Keyspace
-import ShellLanguage
 import ShellOutput
 
 extension Journal {

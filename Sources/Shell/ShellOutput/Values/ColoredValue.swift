@@ -1,5 +1,4 @@
 import Essentials
-import ShellLanguage
 import StoredValues
 
 /// A value as ``readable(_:)`` lays it out, with colours for the names, texts and other scalars of JSON and YAML.

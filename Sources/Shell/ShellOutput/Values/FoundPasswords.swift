@@ -1,5 +1,4 @@
 import Documents
-import Essentials
 import ShellLanguage
 
 /// The passwords in the secret fields of a document, which its other fields may repeat.

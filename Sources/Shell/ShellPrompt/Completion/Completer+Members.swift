@@ -1,6 +1,5 @@
 import Diagnosis
 import EtcdAPI
-import ShellOutput
 
 /// Completes members and lab nodes, each with its role and health.
 extension Completer {

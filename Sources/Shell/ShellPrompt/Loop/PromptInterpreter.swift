@@ -1,7 +1,6 @@
 import Essentials
 import EtcdAPI
 import EtcdClient
-import KeyCommands
 import Keyspace
 import ShellCore
 import ShellFlags

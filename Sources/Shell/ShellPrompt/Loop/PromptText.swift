@@ -1,6 +1,5 @@
 import LineEditing
 import ShellCore
-import ShellLanguage
 
 /// The prompt: which node is in use, and for an embedded cluster its leader and how many members are up and connected.
 ///

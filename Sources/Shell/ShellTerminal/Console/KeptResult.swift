@@ -1,6 +1,5 @@
 import EtcdAPI
 import Platform
-import ShellLanguage
 import ShellOutput
 import Synchronization
 

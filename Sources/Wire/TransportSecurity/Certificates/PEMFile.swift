@@ -1,4 +1,3 @@
-import Essentials
 import NIOSSL
 
 /// Reads the certificates or the private key from a PEM file. Errors describe what the file contains instead.

@@ -2,7 +2,6 @@ import Diagnosis
 import EtcdAPI
 import GoText
 import Keyspace
-import ShellLanguage
 
 /// Everything that a member's configuration needs for joining, even on a newly installed machine.
 ///

@@ -1,7 +1,5 @@
 import Diagnosis
 import EtcdAPI
-import GoText
-import Keyspace
 import ShellCore
 import ShellLanguage
 

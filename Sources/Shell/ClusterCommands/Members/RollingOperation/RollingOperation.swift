@@ -1,7 +1,6 @@
 import Diagnosis
 import EtcdAPI
 import GoText
-import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage
