@@ -60,7 +60,7 @@ package struct FlagReader {
 
   private typealias Visitor = (Flag, _ inlineValue: ArraySlice<UInt8>?) throws(ShellError) -> Void
 
-  /// Whether these are the flags that start etch. They are recognized by `--from-snapshot`, which no other list has.
+  /// Whether these are the flags that start etch. They include `--from-snapshot`, and no command is known yet.
   private var isReadingLaunchFlags: Bool {
     commandName == nil && flags.contains { $0.name == GlobalFlags.snapshot.flag.name }
   }

@@ -63,7 +63,7 @@ public struct Records: Sendable, Equatable {
 
   public var names: [String]
   public var rows: [[Field]] = []
-  /// True if there is exactly one row, which JSON writes as an object instead of an array.
+  /// True for a single record rather than a list. JSON writes it as an object instead of an array.
   private(set) var isSingle = false
   private(set) var layout = TableLayout()
 

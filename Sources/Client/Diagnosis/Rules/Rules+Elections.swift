@@ -50,7 +50,7 @@ extension Rules {
       let uptime = observation.uptime(of: probe)
     else { return nil }
     let initialElection = 1.0
-    // Count each later restart as a planned election: a leader that shuts down transfers leadership first.
+    // Count each later restart as planned: a stopping leader transfers leadership, and loses its count of transfers.
     let restarts = observation.reached.compactMap(\.startTime).count { $0 > startTime + Limits.simultaneousStart }
     let transfers = observation.members.compactMap { observation.metrics(of: $0.id)?.leadershipTransfers }.reduce(0, +)
     let unplanned = leaderChanges - initialElection - Double(restarts) - transfers

@@ -140,7 +140,7 @@ extension Replicator.Worker {
       try checkDirectory()
       if isIdle {
         try writeCommitIndex()
-        // The checkpoint timer may have expired, or a finished checkpoint may still need its record in the log.
+        // The checkpoint timer may have expired, and etcd ignores a finished checkpoint until the log records it.
         checkpointIfDue()
       }
       isIdle = true

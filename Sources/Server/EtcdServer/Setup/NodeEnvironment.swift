@@ -1,8 +1,8 @@
 import DiskIO
 import EtcdAPI
 
-/// A node's external dependencies: clock, threads, disk and network. The nodes of an embedded cluster share them, and
-/// tests simulate them.
+/// A node's external dependencies: clock, threads, disk and network. Tests simulate them. The nodes of an embedded
+/// cluster share the disk and the network.
 public struct NodeEnvironment: Sendable {
   public var runtime: any NodeRuntime
   public var disk: any Disk

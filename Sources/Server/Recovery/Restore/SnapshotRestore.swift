@@ -39,7 +39,7 @@ extension SnapshotRestore {
         preconditionFailure("\(name) is not among the initial members")
       }
       let membership = Membership(members: members, removed: [], clusterVersion: "")
-      // The new WAL has one entry for each member, so its last index is the number of members.
+      // Every member's new WAL has the same entries: one for each member, in the order of their IDs.
       let position = LogPosition(index: UInt64(members.count), term: 1)
 
       try disk.createDirectory(FolderStorage.snapshotDirectory(folder))

@@ -3,7 +3,7 @@ import Documents
 extension Document {
   /// Reads the one document of a configuration file; null if it has none.
   init(configuration text: String) throws(Flaw) {
-    // Split at YAML 1.1's line breaks, which are Unicode's except for vertical tab and form feed.
+    // Split at all six line breaks of YAML 1.1, because libyaml would keep two of them in values.
     let lines = text.split(omittingEmptySubsequences: false) { $0.isNewline && $0 != "\u{b}" && $0 != "\u{c}" }
     func read(_ lines: some Sequence<some StringProtocol>) throws(Flaw) -> [Document] {
       try Document.all(inYAML: Array(lines.joined(separator: "\n").utf8))

@@ -198,7 +198,7 @@ private struct PasswordReader {
     }
     let text = parts.first ?? ""
     var word = Word(String(text), line: input.lineNumber)
-    // In a script, mark the word as a template, so that `filled` expands its variables.
+    // In a script, mark the word as a template, so that its variables are expanded.
     if input.scriptName != nil { word.template = .text }
     guard let password = try? session.expandingVariables(in: word) else {
       // The original error is discarded, because it would reveal the password.

@@ -174,7 +174,7 @@ private func warnings(about alarms: Set<AlarmType>) -> [String] {
   return warnings
 }
 
-/// A warning if etcdutl's defaults give an unreachable peer URL or reuse the old IDs.
+/// A warning if etcdutl's defaults give an unreachable peer URL or reuse the old IDs. Scripts rely on these defaults.
 private func warningAboutDefaults(in restore: SnapshotRestore, _ invocation: Invocation) -> String? {
   let defaultURL = RestoreFlags.defaultPeerURL
   if restore.initialMembers.flatMap(\.peerURLs) == [defaultURL] {

@@ -22,7 +22,7 @@ extension Installation {
     user = file.unit?.user
     settingsFile = Self.settingsFile(of: file, at: file.settingsPath ?? values.path)
     settings = file.flags.merging(file.flagsFromVariables) { flag, _ in flag }
-    // Record which settings come from other files: the flags if the settings file holds variables, and vice versa.
+    // Record which settings use the other syntax: the flags if the settings file holds variables, and vice versa.
     let takesVariables = [.variables, .unitVariables].contains(settingsFile?.syntax)
     settingsInOtherSyntax = Set(takesVariables ? file.flags.keys : file.flagsFromVariables.keys)
     joinsExistingCluster = file[etcdFlag: "initial-cluster-state"] == "existing"

@@ -129,7 +129,7 @@ struct Launch: Sendable {
       try applyContext(flags)
     }
     try connection.apply(flags)
-    connection.takePassword(from: credentials)
+    connection.takePassword(from: credentials)  // With --context, the other variables may be for another cluster.
     settings.staysReadOnly = flags[GlobalFlags.readOnly]
     settings.isReadOnly = settings.staysReadOnly || connection.readOnlyContext != nil
     try apply(environmentFlags)

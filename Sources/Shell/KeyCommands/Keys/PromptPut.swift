@@ -120,7 +120,7 @@ struct PromptPut {
     if let old, old.lease != 0, options.lease == .none, !request.ignoreLease { informOfDetachment(from: old.lease) }
   }
 
-  /// The report for a new key. It echoes only a literal value, because a variable may hold a secret.
+  /// Echoes a typed value, which a comment or operator may have cut short, but not a variable, which may be secret.
   private func line(forCreated kv: KeyValue) -> String {
     let head = "OK, created \(Quoting.name(kv.key, isKey: true))"
     let isLiteral = invocation.words.count > 1 && invocation.words[1].valueParts.isEmpty

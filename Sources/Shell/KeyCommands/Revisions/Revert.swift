@@ -115,7 +115,7 @@ extension Plan {
     if let old = change.old, !journal.hasWritten(old) {
       let text = "another client wrote the current value (revision \(old.modRevision)); \(survey.summary.text)?"
       try await invocation.confirm(Question(text, facts: lines))
-    } else if Question.askInView != nil {  // A full-screen view always asks.
+    } else if Question.askInView != nil {  // A full-screen view always asks, as a key is easily pressed by accident.
       try await invocation.confirm(Question("restore this value?", facts: lines))
     } else if invocation.personReadsResults, invocation.format == .simple {
       lines.forEach(invocation.tell)

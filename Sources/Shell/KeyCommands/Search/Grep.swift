@@ -87,7 +87,7 @@ private struct GrepTally {
 }
 
 extension ValueSearch {
-  /// Chooses which form of a value to search: a person gets what `get` shows, and a script the stored text.
+  /// Chooses the form to search: a person gets what `get` shows, and a script the stored text where possible.
   fileprivate mutating func chooseTexts(for invocation: Invocation, printing form: GrepOptions.Form) {
     decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
     if form == .keys {

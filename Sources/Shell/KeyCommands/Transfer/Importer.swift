@@ -211,7 +211,7 @@ struct Importer {
       invocation.console.writeErrorLine("kept these keys because they have a lease: \(leased.listed)")
     }
 
-    // Write the largest value first, so that nothing has been written yet if the server refuses its size.
+    // Put the largest value first. The first write is sent alone, so nothing is written if the server refuses its size.
     let sizes = changes.map { $0.new!.value.count }
     if let size = sizes.max(), size > Self.smallValueMax, let index = sizes.firstIndex(of: size) {
       changes.insert(changes.remove(at: index), at: 0)

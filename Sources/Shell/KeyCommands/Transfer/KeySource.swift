@@ -89,7 +89,7 @@ extension Invocation {
 }
 
 extension PeekedFile {
-  /// True for an etcd database, or for a regular file that begins with zeros, as a damaged database does.
+  /// True for an etcd database, even a damaged one that begins with zeros, but not for a device's endless zeros.
   fileprivate var isDatabase: Bool {
     get async throws {
       // Rule out JSON by its first byte, so as not to wait for more input from a pipe.

@@ -2,7 +2,7 @@ import ShellFlags
 import ShellInput
 import ShellTerminal
 
-/// Who reads a command's output. This affects the formatting and the notes that are printed, but not the results.
+/// Who reads a command's output. This decides the formatting and notes, and a few conveniences such as `get KEY@3`.
 package enum Audience: Equatable, Sendable {
   /// A person at a terminal.
   case person
@@ -28,7 +28,7 @@ package enum Audience: Equatable, Sendable {
 //     personTypesAndReads        yes         no               no            no
 
 extension Session {
-  /// True if a person has typed the running line at the prompt. Unlike the audience, this can change what the line
+  /// True if a person has typed the running line at the prompt. Unlike the audience, this can change what a write
   /// does, because it also decides wildcards, times as revisions and some exit statuses.
   package var isTypedAtPrompt: Bool { mode == .prompt && input.person != nil }
 }

@@ -56,7 +56,7 @@ extension Invocation {
     return nil
   }
 
-  /// Throws if the key in a comparison such as `mod(app/x) = 3` lacks its leading slash.
+  /// Throws if the key in `mod(app/x) = 3` lacks its leading slash, to avoid comparing one key and writing another.
   package func checkSlash(of key: Data, inComparison word: Word) async throws {
     let evidence = NameEvidence(name: key, isPrefix: false, mayLackSlash: mayLackSlash(key))
     guard session.isTypedAtPrompt, word.isBare, evidence.mayLackSlash else { return }

@@ -5,7 +5,7 @@ import ShellOutput
 import StoredValues
 
 // Adapts output to the first program of a pipeline typed at the prompt. Text tools get Kubernetes objects as YAML. JSON
-// tools get them as JSON, and get values without their keys. All other programs get the stored bytes.
+// tools get them as JSON, and values without keys. Other programs may copy a value, so they get the stored bytes.
 extension Invocation {
   private enum PipeReader { case json, text }
 

@@ -42,7 +42,7 @@ extension Invocation {
     let parameter = command.parameter(at: index)
     let endsInUnquotedSlash = word.endsBare && word.bytes.last == DirectoryPath.separator
     let onlyReads = use == .reads || use == .readsOne
-    // Never reinterpret the name if `let` captures the result, because later lines expect the exact key.
+    // If `let` captures the result, don't correct the name or read it as a directory: later lines expect the exact key.
     let needsExactKey = onlyReads && console.result != nil
     var invocation = self
     if KeyPattern(wholeKey: patternText(at: index)).hasWildcards {

@@ -11,7 +11,7 @@ final class JobFile: Console.Sink {
 
   /// Opens the file for the next job.
   init(_ path: String, after sign: Word, in session: Session) throws(ShellError) {
-    // Require three descriptors: one for the file, and two for Dispatch's timer and thread monitor on Linux.
+    // Require descriptors for the file, Dispatch's timer, and its thread monitor, which crashes without one on Linux.
     do { try requireDescriptors(3) } catch { throw Self.failure(writing: path, error.code) }
     // Without O_NONBLOCK, this would wait for the reader of a named pipe.
     let flags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK

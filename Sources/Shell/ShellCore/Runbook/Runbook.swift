@@ -163,7 +163,7 @@ package struct Runbook: Sendable {
     return error
   }
 
-  /// The remedy for unsupported syntax. It never suggests running a file with Bash, where `rm` deletes local files.
+  /// Never suggests running a file with Bash, which would drop `-v` and `--atomic`, and apply `rm` to local files.
   var generalRemedy: String {
     let isScriptFile = ![nil, "-c"].contains(session.input.scriptName)
     if isScriptFile { return "see `help lines for etcdctl`" }

@@ -34,7 +34,7 @@ package struct Conventions: Sendable {
 
   // MARK: A prompt, a script, or a single command
 
-  /// Whether long output goes to a pager. Outside the prompt, only that of `etch help` does.
+  /// Whether long output goes to a pager. Outside the prompt, only `etch help` is sure to be read by a person.
   func pagesOutput(of command: Command) -> Bool {
     mode == .prompt || (mode == .oneShot && program == .etch && command.name == "help")
   }
@@ -46,7 +46,7 @@ package struct Conventions: Sendable {
   var guardsUnusedContexts: Bool { mode == .prompt }
   /// Whether a failed job or a lost lock stops the session, because nobody is watching.
   package var stopsOnJobFailure: Bool { mode == .script }
-  /// Whether the session may fail over to members other than the given endpoints.
+  /// Whether the session may fail over to other members. A script stays with the endpoints that its author named.
   var followsMembers: Bool { mode == .prompt }
   var keepsJournal: Bool { mode != .oneShot }
   /// Whether `snapshot save` picks one of several endpoints, instead of failing as etcdctl does.

@@ -171,7 +171,7 @@ package final class Command: Sendable {
   /// True if the command parses the word as a flag. A negative number may be a revision or a value instead.
   package func takesAsFlag(_ word: Word) -> Bool {
     guard word.looksLikeFlag else { return false }
-    let acceptsNegativeValue = parameters.last?.kind == .value && !word.isFromCommandLine  // Not on etch's command line.
+    let acceptsNegativeValue = parameters.last?.kind == .value && !word.isFromCommandLine
     if acceptsNegativeValue, word.bytes.dropFirst().allSatisfy("0123456789.".utf8.contains) { return false }
     let isRevision = TypedRevision(word.bytes) != nil && parameters.contains { $0.kind == .revision }
     return !isRevision

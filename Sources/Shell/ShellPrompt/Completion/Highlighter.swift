@@ -45,7 +45,7 @@ struct Highlighter: Sendable {
     if let quote = line.openQuote { styles[quote] = Style.bad }
     for index in line.places.indices where line.isSystemLineStart(at: index) { styles[index] = Style.command }
     for statement in line.statements where !line.isSystemLineStart(at: line.range(of: statement.words[0]).lowerBound) {
-      let words = statement.words.dropLast(Line(statement, table, settings).tailWordCount)  // Up to a pipe or redirection.
+      let words = statement.words.dropLast(Line(statement, table, settings).tailWordCount)
       let tailOperator = statement.words.dropFirst(words.count).prefix(1).map { (word: $0, style: Style.command) }
       let commands = CommandList(Statement(words: Array(words.prefix(Self.wordLimit))), table, settings).commands
       for (word, style) in tailOperator + commands.flatMap({ self.styles(of: $0.words[...], in: line) }) {

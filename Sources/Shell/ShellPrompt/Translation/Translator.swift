@@ -38,7 +38,7 @@ struct Translator: Sendable {
     return words.contains(where: \.mayHaveVariables) && table.beginsCommand(words[0].text)
   }
 
-  /// True if a final `&&`, `||` or `|` continues the line. False if it is an argument, as in `grep -F |`.
+  /// True unless a final `&&`, `||` or `|` is an argument, as in `grep -F |`. In a line pasted from Bash, it never is.
   func awaitsNextLine(after line: Statement) -> Bool {
     guard let last = translate(line).last, last.isValid, last.pasted == nil else { return true }
     return last.statement.trailingOperator == nil

@@ -8,7 +8,7 @@ public struct ServerLimits: Sendable {
   public var maxBodySize = 4 << 20
   /// Time for a client to establish HTTP/2, or to make its first HTTP/1.1 request, including TLS.
   public var handshakeTimeout = Duration.seconds(30)
-  /// Time after which an HTTP/1.1 connection is closed if it is idle, or if the client has stopped reading.
+  /// Time after which an HTTP/1.1 connection is closed if it is idle, or the client stops reading a finished response.
   public var idleTimeout = Duration.seconds(180)
   /// The minimum time between a client's PINGs, unless it received data in between. Faster clients are disconnected.
   public var minPingInterval = Duration.seconds(5)

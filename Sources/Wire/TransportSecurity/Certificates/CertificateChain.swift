@@ -34,7 +34,7 @@ public struct CertificateChain: Sendable {
     }
   }
 
-  /// The issuer that expires last. During a renewal a CA has two certificates, and either keeps the chain valid.
+  /// The issuer that expires last. During a renewal a CA has two certificates, and that one keeps the chain valid.
   private static func issuer(of certificate: ParsedCertificate, among all: [ParsedCertificate]) -> ParsedCertificate? {
     let issuers = all.filter {
       $0.subjectName.encoded == certificate.issuerName.encoded && certificate.isSigned(by: $0)
