@@ -1,4 +1,4 @@
-"""The figures at the end of the README, from the same results as the benchmarks page."""
+"""The README's figures, from the same results as the benchmarks page."""
 
 import page
 from programs import ROOT
@@ -8,12 +8,12 @@ FILE, TITLE = ROOT / "README.md", "## Figures\n"
 
 # The README's name for a line; the table and the name of its row on the page; and its columns with their units.
 LINES = [
-    ("`get k`, from start to exit", page.SHELL, "`get k` from start to exit vs. etcdctl", {page.MILLISECONDS: " ms"}),
-    ("`get --prefix` of 1,000,000 keys: time, and the client's memory", page.MANY_KEYS,
+    ("Client of one etcd node: `get k`", page.SHELL, "`get k` from start to exit vs. etcdctl", {page.MILLISECONDS: " ms"}),
+    ("Client of one etcd node: `get --prefix`, 1,000,000 keys", page.MANY_KEYS,
      "`get --prefix` of 1,000,000 keys vs. etcdctl", {page.SECONDS: " s", page.PEAK: " MB"}),
-    ("Puts a second from 100 clients, synced to disk", page.ONE_NODE, "put, 100 x 1", {page.RATE: ""}),
-    ("Restart with 1,000,000 keys", page.RECOVERY, "Restart with 1,000,000 keys, until a read is answered", {page.SECONDS: " s"}),
-    ("The next write after the leader of five members was killed", page.RECOVERY,
+    ("Client of three etcd nodes: `status` vs. `endpoint status`", page.HEALTH, "`status` vs.", {page.SECONDS: " s"}),
+    ("Three servers: synced puts per second, 100 clients", page.THREE_MEMBERS, "put, 100 x 1", {page.RATE: ""}),
+    ("Five servers: next write after killing the leader", page.RECOVERY,
      "The next write after `kill -9` of the leader of five members", {page.MILLISECONDS: " ms"}),
 ]
 
@@ -22,5 +22,7 @@ def write(conditions: page.Conditions, results: list[Result]) -> None:
     lines = [[title, *page.sides(page.matching(results, table, name)[0], units)] for title, table, name, units in LINES]
     run = page.paragraph(f"Measured with {conditions.versions} on {conditions.machine}.")
     run += "\n[Benchmarks](Sources/etch/etch.docc/benchmarks.md) has more figures and the method."
-    before = FILE.read_text().partition(TITLE)[0]
-    FILE.write_text(f"{before}{TITLE}\n{run}\n\n{page.grid(['', 'etch', 'etcd'], lines)}\n")
+    table = page.grid(["", "etch", "etcdctl or etcd"], lines)
+    before, _, rest = FILE.read_text().partition(TITLE)
+    later_sections = rest[rest.index("\n## "):]
+    FILE.write_text(f"{before}{TITLE}\n{run}\n\n{table}\n{later_sections}")
