@@ -48,6 +48,29 @@ struct MirrorTests {
     }
   }
 
+  /// Confirms one transaction, fails the next, and then continues without its data.
+  private final class WipedAfterOneBatch: EtcdWrapper {
+    private let original: EtcdNode
+    private let replacement: EtcdNode
+    private let batchCount = Atomic(0)
+
+    init() throws {
+      original = try EtcdNode.boot()
+      replacement = try EtcdNode.boot()
+    }
+
+    var base: any Etcd { batchCount.load(ordering: .relaxed) < 2 ? original : replacement }
+
+    func call<Request: Message, Response: Message>(
+      _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+    ) async throws(EtcdError) -> Response {
+      if let txn = request as? TxnRequest, !txn.success.isEmpty, batchCount.add(1, ordering: .relaxed).newValue == 2 {
+        throw EtcdError(.unavailable, "connection reset")
+      }
+      return try await base.call(rpc, request, at: endpoint)
+    }
+  }
+
   private func put(_ etcd: EtcdNode, _ key: String, _ value: String) async throws {
     _ = try await etcd.put(PutRequest(key, value))
   }
@@ -120,6 +143,23 @@ struct MirrorTests {
     _ = try await source.txn(.with { $0.success = [deletion, .put("a", "new")] })
     try await eventually { mirror.count == 3 }
     #expect(try await contents(destination) == contents(source))
+  }
+
+  @Test("A mirror stops if the destination has lost a batch that a retry skips")
+  func wipeBetweenBatches() async throws {
+    let source = try EtcdNode.boot()
+    for key in ["a", "b", "c", "d"] { try await put(source, key, "1") }
+    let mirror = Mirror(from: source, Data(), to: try WipedAfterOneBatch(), Data(), operationsMax: 2)
+    let hasEnded = Atomic(false)
+    let running = Task {
+      defer { hasEnded.store(true, ordering: .relaxed) }
+      try await mirror.run()
+    }
+    defer { running.cancel() }
+    try await eventually { mirror.resumeRevision != nil || hasEnded.load(ordering: .relaxed) }
+    try #require(mirror.resumeRevision == nil)
+    let error = await #expect(throws: EtcdError.self) { try await running.value }
+    #expect(error?.message == "the destination's history went back")
   }
 
   @Test("A destination's error names it, and advises its own flags")

@@ -154,24 +154,34 @@ final class Mirror: Sendable {
 
   /// Writes steps without conditions, so that they can be written again after a failure.
   private func write(_ steps: [ChangeSet.Step], by writer: inout ChangeWriter) async throws {
-    let knownRevision = progress.withLock { $0.destinationRevision }
+    var knownRevision = progress.withLock { $0.destinationRevision }
     progress.withLock { $0.isWriting = true }
     defer { progress.withLock { $0.isWriting = false } }
     do {
       try await retrying(hasAnswered: knownRevision > 0, reportingTo: destinationOutage) {
+        // A retry skips the confirmed batches, so it must notice if the destination has lost them in the meantime.
+        knownRevision = try checkWrites(of: writer, follow: knownRevision)
         for step in unconfirmed(among: steps) { try await writer.add(step) }
         try await writer.flush()
       }
-    } catch let error as EtcdError where error.code != .cancelled {
+    } catch let error as EtcdError where error.code != .cancelled && !error.is(.destinationWentBack) {
       throw DestinationError(reason: error)
     }
-    try progress.withLock { progress in
-      if progress.revisionBeforeWrite < knownRevision { throw EtcdError.destinationWentBack }
-      progress.destinationRevision = max(progress.destinationRevision, writer.revisions?.upperBound ?? 0)
-      progress.revisionBeforeWrite = .max
+    let newestRevision = try checkWrites(of: writer, follow: knownRevision)
+    progress.withLock { progress in
+      progress.destinationRevision = max(progress.destinationRevision, newestRevision)
       progress.confirmed = []
       progress.count += steps.count
     }
+  }
+
+  /// Throws if a batch since the last check found the destination at a revision below `knownRevision`.
+  ///
+  /// - Returns: the revision that the next batches must follow.
+  private func checkWrites(of writer: ChangeWriter, follow knownRevision: Int64) throws(EtcdError) -> Int64 {
+    let revisionBeforeWrite = progress.withLock { exchange(&$0.revisionBeforeWrite, with: .max) }
+    if revisionBeforeWrite < knownRevision { throw .destinationWentBack }
+    return max(knownRevision, writer.revisions?.upperBound ?? 0)
   }
 
   private func unconfirmed(among steps: [ChangeSet.Step]) -> [ChangeSet.Step] {
