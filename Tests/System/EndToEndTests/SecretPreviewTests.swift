@@ -160,7 +160,8 @@ struct SecretPreviewTests {
     arguments: [
       ("SORT_KEY=name", true), ("ROUTING_KEY=orders.created", true), ("API_KEY=name", false), ("JWT_KEY=name", false),
       ("STRIPE_KEY=sk_Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1", false), ("AES_KEY=9f3a1c7e5b2d48f6a0c9e1b7d3f5a842", false),
-      ("STRIPE_KEY_LIVE=name", false),
+      ("STRIPE_KEY_LIVE=name", false), ("ADMIN_KEY=Summer2026", false), ("DB_KEY=p@ssword", false),
+      ("STRIPE_KEY=sk_live_abc123", false), ("ROUTING_KEY=orders.v2", true), ("SHARD_KEY=eu-west-1", true),
     ])
   func keyVariable(assignment: String, isExact: Bool) async throws {
     let (name, value) = (assignment.split(separator: "=")[0], assignment.split(separator: "=")[1])
@@ -170,6 +171,12 @@ struct SecretPreviewTests {
     #expect(try await run("set /k $\(name)\nrm /k", "-v \(assignment)") == "\(shown)\nPrevNode.Value: \(shown)\n")
     #expect(changedLines(in: try await run(put, "-v \(assignment) --dry-run")) == ["-***", "+***"])
     #expect(try await run("sleep $\(name)", "-v \(assignment)").contains(#""***""#))
+  }
+
+  @Test("The saved output of explain is as secret as its variables")
+  func savedExplanation() async throws {
+    #expect(try await run("let x = explain put /a $DB_PASSWORD\nset /b $x", "") == "***\n")
+    #expect(try await run("let x = explain put /a $PORT\nset /b $x", "-v PORT=8080").contains("8080"))
   }
 
   @Test("Generated documents show exactly the fields that a flat model says have changed")

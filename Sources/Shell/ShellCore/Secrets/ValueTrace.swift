@@ -99,7 +99,8 @@ extension Invocation {
     for parsed in inner?.layers ?? [] {
       let systemLine = parsed.command.runsSystemLine ? parsed.words.first?.text : parsed.redirection?.systemText
       var variables = systemLine.map(session.variables.tracedValues) ?? []
-      if parsed.command.syntax == .literal || parsed.effects.contains(.runsPrograms) {
+      let printsArguments = parsed.command.syntax == .literal || parsed.command.syntax == .quotation
+      if printsArguments || parsed.effects.contains(.runsPrograms) {
         variables += parsed.words.flatMap(\.tracedValues)
       }
       variables.forEach(trace.add)

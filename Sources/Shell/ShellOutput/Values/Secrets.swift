@@ -67,7 +67,13 @@ package enum Secrets {
     let suffix = "_key"  // Unlike `_key`, `-key` counts only after words such as `api`, so test the name with that.
     let hasOnlyKeySuffix =
       name.lowercased().hasSuffix(suffix) && SecretName((name.dropLast(suffix.count) + "-key").utf8) == .ordinary
-    return hasOnlyKeySuffix && !isSecret(value, named: []) ? .content : .variable
+    let isDoubtful = hasOnlyKeySuffix && !isSecret(value, named: []) && !resemblesPassword(value)
+    return isDoubtful ? .content : .variable
+  }
+
+  /// True if a digit follows a word or the value has symbols, as in `hunter2` or `p@ss`, but not in `orders.v2`.
+  private static func resemblesPassword(_ value: Data) -> Bool {
+    String(decoding: value, as: UTF8.self).contains(/[A-Za-z]{2}\d|[!@$%&]/)
   }
 
   private static func isCredential(_ value: Data, named name: some Collection<UInt8>) -> Bool {
