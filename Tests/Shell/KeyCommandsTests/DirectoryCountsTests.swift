@@ -95,12 +95,19 @@ struct DirectoryCountsTests {
 
   @Test(
     "A long list of counts begins with the total",
-    arguments: [("count /a", 12_000), ("du -c --sort count /a", 12_000), ("count /a/1*7", 1000)])
+    arguments: [("count /a", 12_000), ("du -c --sort count /a", 12_000), ("du -c --sort count /a/1*7", 1000)])
   func total(line: String, expected: Int) async throws {
     let etcd = StubEtcd(keys: (10_000..<22_000).map { "/a/\($0)" })
     let lines = try await output(of: line, on: etcd).split(separator: "\n")
     #expect(lines.first == "\(expected) keys in total" && lines.count { $0.contains("in total") } == 1)
     #expect(lines.last?.contains("\(expected)  ") == true)
+  }
+
+  @Test("The rows for a pattern don't wait for their total")
+  func totalOfPattern() async throws {
+    let etcd = StubEtcd(keys: (100..<300).map { "/a/\($0)" })
+    let text = try await output(of: "count /a/*7", on: etcd)
+    #expect(text.contains("20  total") && !text.contains("in total"), "\(text)")
   }
 
   @Test("Short lists, pipes, scripts and other formats have the total only at the end")

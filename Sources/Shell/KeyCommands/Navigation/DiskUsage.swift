@@ -31,8 +31,8 @@ extension Command {
     var table = UsageTable(invocation: invocation, hasSizes: options.measuresSizes)
     var total = EntryUsage(name: invocation.isPattern(at: 0) ? Data() : prefix)
     let beginsWithTotal = !options.measuresSizes && invocation.showsExtrasInTable
-    // Hold the entries back to sort them, or to begin with a pattern's total, which is known only after the last key.
-    let holdsEntries = options.order != .name || (beginsWithTotal && !invocation.filter.isEmpty)
+    // Entries arrive in the order of their names, so any other order has to wait for the last one.
+    let holdsEntries = options.order != .name
     var held = [EntryUsage]()
     func take(_ entry: EntryUsage) {
       total.add(entry)
