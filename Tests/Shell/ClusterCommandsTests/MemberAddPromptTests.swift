@@ -40,6 +40,7 @@ struct MemberAddPromptTests {
     arguments: [
       ([], "member add node-b http://localhost:2380 --yes", "Peer URLs already exists"),
       ([], "member add default http://node-b:2380 --yes", "already exists"),
+      ([], "member add default http://node-b:2380 --wait", "member named default already exists"),
       ([], "member add '' http://node-b:2380 --yes", "is empty"),
       ([], "\(add) --wait --dry-run", "as a learner"),
       ([], "explain \(add)", "MemberAdd"),
@@ -49,6 +50,7 @@ struct MemberAddPromptTests {
   func unchanged(arguments: [String], line: String, expected: String) throws {
     let terminal = try openPrompt(arguments)
     #expect(try terminal.run(line).contains(expected), "\(terminal.screen.text)")
+    #expect(!terminal.output.contains("run: member replace"))
     #expect(try isStandalone(terminal))
   }
 

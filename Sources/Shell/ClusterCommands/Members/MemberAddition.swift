@@ -61,7 +61,7 @@ struct MemberAddition {
   }
 
   /// Rejects an empty or duplicate name. `lab start` could not start such a member, so quorum might never return.
-  private func checkIsNewName(_ name: String, among members: [Member]) throws(ShellError) {
+  func checkIsNewName(_ name: String, among members: [Member]) throws(ShellError) {
     let word = invocation.words[0]
     if name.isEmpty { throw .badArguments("the name of the member is empty", at: word) }
     guard members.contains(where: { session.name(of: $0) == name }) else { return }

@@ -80,7 +80,12 @@ struct MemberReplacement {
     let name = invocation.words[0].text
     let urls = try normalized(options.peerURLs)
     let cluster = try await RollingOperation.preflight(for: invocation, to: "add a member")
-    if !invocation.session.canGrow { try invocation.refuseSingleEmbeddedNode() }
+    if invocation.session.canGrow {
+      // Check the name here, because `Replacement` would suggest `member replace`, which a standalone node lacks.
+      try MemberAddition(invocation: invocation).checkIsNewName(name, among: cluster.members)
+    } else {
+      try invocation.refuseSingleEmbeddedNode()
+    }
     let replacement = try Replacement(adding: name, at: urls, promoting: !options.isLearner, in: cluster)
     let addition = MemberReplacement(
       invocation: invocation, replacement: replacement, originalCommand: replacement.additionCommand)
