@@ -52,6 +52,22 @@ struct ManualTests {
     #expect(count >= 8)
   }
 
+  @Test("The line that resets keys deletes nothing unless etch has started the tests")
+  func resettingKeys() async throws {
+    let folder = TemporaryFolder()
+    try folder.write("put /seed 1\n", to: "seed.etch")
+    for case .code("bash", let lines) in ManualDocument.named("developing.md").blocks {
+      try folder.write(lines.joined(separator: "\n"), to: "reset")
+    }
+    // ETCDCTL_ENDPOINTS stays set, and stands for the developer's own cluster.
+    let tests = """
+      (unset ETCH_ENDPOINTS; sh reset >&2); echo $?; etch get --prefix /
+      sh reset >&2; echo $?; etch get --prefix /
+      """
+    let output = try await folder.bash("etch -c 'put /old 1' -- sh -c '\(tests)'")
+    #expect(output.text == "128\n/old\n1\n0\n/seed\n1\n", "\(output)")
+  }
+
   @Test("The first page links to all others")
   func isComplete() {
     let first = ManualDocument.named("etch.md").markdown
