@@ -45,7 +45,10 @@ struct ShellManual {
     page.indented { page in
       if !command.details.isEmpty { page.paragraphs(command.details) }
       for flag in command.flags { page.item(flag.usage, flag.explanation) }
-      if !command.examples.isEmpty { page.example(command.examples.joined(separator: "\n")) }
+      if !command.examples.isEmpty {
+        page.paragraphs("Examples of \(command.name):")
+        page.example(command.examples.joined(separator: "\n"))
+      }
     }
   }
 

@@ -152,6 +152,11 @@ struct ManualTests {
     }
   }
 
+  @Test("The man page separates a command's examples from its last flag")
+  func manPageExamples() {
+    #expect(ShellManual(table: .standard).text.contains(".PP\nExamples of del:\n.PP\n.RS 4\n.nf\ndel "))
+  }
+
   // MARK: help
 
   @Test("help prints a page as plain text")

@@ -63,8 +63,8 @@ enum FlagTable {
     ServerFlag(
       "snapshot-count", \.node.snapshotCount, .count,
       """
-      write the database to disk after this many Raft entries; 0 means only when the WAL has grown larger than the \
-      database
+      write the database to disk after at most this many Raft entries; 0 sets no limit. The database is also written \
+      some time after each change, and when the WAL has grown large
       """
     ),
     ServerFlag(

@@ -12,7 +12,9 @@ struct ServerManual {
     page.paragraphs(
       """
       etch serve provides etcd's gRPC API, JSON gateway, health checks and metrics. It can be a member of a cluster \
-      with etcd 3.4 and 3.5, and it reads and writes etcd's data directories.
+      with etcd 3.4 to 3.7, and it reads and writes etcd's data directories; `etch help compatibility` lists the limits.
+
+      The server is meant for development, tests and evaluation, and has no record in production.
 
       The server runs in the foreground and logs to standard error. SIGTERM and SIGINT shut it down gracefully; a \
       second signal stops it immediately. When run as a systemd service (Type=notify), it reports when it is ready.
