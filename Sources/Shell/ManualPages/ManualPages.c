@@ -33,9 +33,6 @@ static const struct ManualPageFile files[] = {
   {"developing", page {
 #embed "../../etch/etch.docc/developing.md"
     , 0}},
-  {"contexts", page {
-#embed "../../etch/etch.docc/contexts.md"
-    , 0}},
   {"time-travel", page {
 #embed "../../etch/etch.docc/time-travel.md"
     , 0}},
@@ -83,9 +80,6 @@ static const struct ManualPageFile files[] = {
     , 0}},
   {"glossary", page {
 #embed "../../etch/etch.docc/glossary.md"
-    , 0}},
-  {"metrics", page {
-#embed "../../etch/etch.docc/metrics.md"
     , 0}},
   {"promises", page {
 #embed "../../etch/etch.docc/promises.md"

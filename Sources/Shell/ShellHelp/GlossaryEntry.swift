@@ -25,7 +25,7 @@ struct GlossaryEntry: Sendable {
     title = section.heading
     names = title.split(whereSeparator: "(,)".contains).map { SearchText($0) }
     definition = section.texts[0]
-    references = section.texts[1].matches(of: /`(?<command>[^`]+)`|\((?<page>[a-z-]+)\.md\)/)
-      .map { String($0.command ?? $0.page ?? "") }
+    let reference = /`(?<command>[^`]+)`|\((?<page>[a-z-]+)\.md(?:#(?<subtopic>[a-z]+))?\)/
+    references = section.texts[1].matches(of: reference).map { String($0.command ?? $0.subtopic ?? $0.page ?? "") }
   }
 }

@@ -26,8 +26,11 @@ struct HelpDocument: Sendable {
   }
 
   /// All sections of the manual. They are indexed lazily by the first search, to keep startup fast.
-  static let manual: [HelpDocument] = ManualPage.all.flatMap { page in
-    page.sections.enumerated().map { index, section in
+  static let manual: [HelpDocument] = ManualPage.topics.flatMap { page in
+    // A subtopic is indexed under its own name, so leave its sections out of the page that contains it.
+    let subtopicHeadings = page.subtopic?.sections.map(\.heading) ?? []
+    let sections = page.sections.filter { !subtopicHeadings.contains($0.heading) }
+    return sections.enumerated().map { index, section in
       HelpDocument(
         name: page.name, summary: index == 0 ? page.summary : "Section \"\(section.heading)\"",
         heading: index == 0 ? nil : section.heading, title: SearchText(section.heading),

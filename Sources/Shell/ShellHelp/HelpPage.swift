@@ -73,7 +73,7 @@ package struct HelpPage {
 
   func overview() -> String {
     let groups = Command.Group.allCases.map(titledList).filter { !$0.isEmpty }
-    let manual = "Manual\n" + layout.list(ManualPage.all.map { ($0.name, $0.summary) })
+    let manual = "Manual\n" + layout.list(ManualPage.topics.map { ($0.name, $0.summary) })
     let footer = layout.paragraph(
       """
       Use `help COMMAND` or `help PAGE` for details, `help @keys` to list one group of commands, and `help WORD` to \

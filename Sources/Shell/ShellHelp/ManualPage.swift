@@ -2,7 +2,7 @@ import ManualPages
 
 /// A page of the manual that `help` prints, written in Markdown in `Sources/etch/etch.docc`.
 package struct ManualPage: Sendable {
-  /// The word to type after `help`, which is also the name of the file.
+  /// The word to type after `help`. For a whole page, it is also the name of the file.
   package let name: String
   let markdown: String
 
@@ -30,7 +30,7 @@ package struct ManualPage: Sendable {
   }
 
   /// All pages, in the manual's order.
-  package static let all: [ManualPage] = {
+  static let all: [ManualPage] = {
     var pages: [ManualPage] = []
     var file = manualPageFiles()!  // A C array that ends with a null name.
     while let name = file.pointee.name {
@@ -40,7 +40,20 @@ package struct ManualPage: Sendable {
     return pages
   }()
 
-  static func named(_ name: String) -> ManualPage? { all.first { $0.name == name.lowercased() } }
+  /// All pages, each followed by its ``subtopic``.
+  package static let topics = all.flatMap { page in [page, page.subtopic].compactMap(\.self) }
+
+  private static let subtopicNamesByPage = ["connecting": "contexts", "serving": "metrics"]
+
+  /// The section of this page that `help` also offers under its own name, as in `help contexts`.
+  var subtopic: ManualPage? {
+    guard let topic = Self.subtopicNamesByPage[name], let section = section(matching: SearchText(topic)) else {
+      return nil
+    }
+    return ManualPage(name: topic, markdown: section.markdown)
+  }
+
+  static func named(_ name: String) -> ManualPage? { topics.first { $0.name == name.lowercased() } }
 
   /// The page that the arguments of `help` name (`getting started`), or one section of it (`scripts variables`).
   static func selected(by words: [String]) -> ManualPage? {

@@ -217,6 +217,16 @@ struct ManualTests {
     #expect(await Tab.insertions("help fau") == ["fault-lab"])
   }
 
+  @Test(
+    "A section with its own topic is printed alone, and with its page",
+    arguments: [("contexts", "connecting", "ETCDCTL_CONTEXT", "SSH"), ("metrics", "serving", "Prometheus", "systemd")])
+  func subtopics(topic: String, page: String, inside: String, outside: String) async throws {
+    let text = try await Program.run(Program.etch, ["help", topic]).text
+    #expect(text.contains(inside) && !text.contains(outside))
+    #expect(try await Program.run(Program.etch, ["help", page]).text.contains(inside))
+    #expect(HelpPage(table: .standard).overview().contains("\n  \(topic) "))
+  }
+
   @Test("help lists and prints every page, and no page has the name of a command")
   func names() async throws {
     let table = CommandTable.standard

@@ -20,13 +20,13 @@ struct ReferenceTests {
     #expect(isCurrent, "run: .ci/regenerate")
   }
 
-  @Test("Every metric of a server explains itself, and the server has those that metrics.md names")
+  @Test("Every metric of a server explains itself, and the server has those that serving.md names")
   func metrics() async throws {
     let server = try await RealEtcd.start(.etch, .init(arguments: ["--metrics", "extensive"]))
     let page = try await HTTPClient.request("GET", "/metrics", to: server.clientPort).body
     let explained = Set(page.matches(of: /# HELP (\w+) \S/).map { String($0.1) })
     #expect(explained.count > 50 && explained == Set(page.matches(of: /# TYPE (\w+)/).map { String($0.1) }))
-    let named = ManualDocument.named("metrics.md").codeSpans.filter { $0.wholeMatch(of: /[a-z]+(_[a-z]+)+/) != nil }
+    let named = ManualDocument.named("serving.md").codeSpans.filter { $0.wholeMatch(of: /[a-z]+(_[a-z]+)+/) != nil }
     #expect(!named.isEmpty && Set(named).subtracting(explained) == [])
   }
 }

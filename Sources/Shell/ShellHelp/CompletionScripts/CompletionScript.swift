@@ -82,7 +82,7 @@ struct CompletionScriptWriter {
   private var topics: [String] {
     let words = firstWords.map(\.word)
     if table.program != .etch { return words }
-    return words + [HelpPage.all] + Command.Group.allCases.map { "@\($0.rawValue)" } + ManualPage.all.map(\.name)
+    return words + [HelpPage.all] + Command.Group.allCases.map { "@\($0.rawValue)" } + ManualPage.topics.map(\.name)
   }
 
   /// Lists the contexts in `~/.etchrc`.

@@ -272,7 +272,7 @@ final class Completer: Sendable {
     guard let first = words.first else {
       let groups = Command.Group.allCases.map { Matches.Word("@\($0.rawValue)", "command group: \($0.title)") }
       let all = Matches.Word(HelpPage.all, "every command and manual page")
-      return Matches(words: firstWords() + [all] + groups + ManualPage.all.map { .init($0.name, $0.summary) })
+      return Matches(words: firstWords() + [all] + groups + ManualPage.topics.map { .init($0.name, $0.summary) })
     }
     return Matches(words: session.table.family(first.text).map { .init($0.subcommandName, $0.summary) })
   }
