@@ -134,12 +134,13 @@ package struct PromptRunner {
       await session.end()
       return scriptStatus
     }
-    session.change { $0.keepsGoing = true }
     await greet(session)
     // Discard notices, which would be printed in the middle of the line being typed.
     let monitoring = await start(ClusterMonitor(session: session) { _ in })
     defer { monitoring.cancel() }
     await runStartupFile(session, interrupts)
+    // Set this only now, because it would let the startup file write after a line that failed or was skipped.
+    session.change { $0.keepsGoing = true }
     var status = ExitStatus.success
     do throws(ExitRequest) {
       var runner = ScriptRunner(session: session, reader: reader, interrupts: interrupts)

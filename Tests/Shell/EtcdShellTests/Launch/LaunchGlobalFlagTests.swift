@@ -78,15 +78,18 @@ struct LaunchGlobalFlagTests {
   @Test("point to help if they are unknown", arguments: ["--frobnicate", "-Z"])
   func unknown(flag: String) { #expect(meaning(of: [flag, "-f", "a.etch"]).contains("etch help scripts")) }
 
-  @Test("take precedence over the startup file")
-  func startupFile() throws {
+  @Test("take precedence over the startup file", arguments: ["xterm", "dumb"])
+  func startupFile(terminalType: String) throws {
     let home = TemporaryFolder()
     try home.write("connect unix://nowhere:1\nput mark 1\nalias hello echo hi there\n", to: ".etchrc")
-    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["--nodes", "1"], environment: ["HOME": home.path])
+    let terminal = try PseudoTerminal.run(
+      Program.etch, arguments: ["--nodes", "1"], environment: ["HOME": home.path, "TERM": terminalType])
     try terminal.wait(for: "`connect` in ~/.etchrc is skipped")
     try terminal.wait(for: "etch:")
-    #expect(try terminal.run("hello").contains("hi there"))
-    #expect(try terminal.run("get mark").contains("not found"))
+    terminal.type("hello\r")
+    try terminal.wait(for: "hi there")
+    terminal.type("get mark\r")
+    try terminal.wait(for: "not found")
   }
 
   @Test("explain a host after -h, and a file apart from --local")
