@@ -23,7 +23,8 @@ struct DirectoryListerLayoutTests {
       return (0..<count).map { number in
         switch self {
         case .flat: "/a/\(name(number))"
-        case .largeDirectories: "/a/\(name(number % 10))/\(number)"
+        // With only ten names, some seeds would leave none that ends in the odd digit which a pattern below needs.
+        case .largeDirectories: "/a/\(name(number % 10))\(number % 10)/\(number)"
         case .mediumDirectories: "/a/\(name(number / 70))/\(number)"
         case .smallDirectories: "/a/\(name(number / 3))/\(number % 3)"
         case .deep: "/a/" + String(100_000 + number).reversed().map(String.init).joined(separator: "/")
