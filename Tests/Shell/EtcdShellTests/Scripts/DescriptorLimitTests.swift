@@ -76,7 +76,7 @@ struct DescriptorLimitTests {
 
   #if os(Linux)
     /// Root is exempt from `ulimit -u`, so this leaves address space for only a few huge stacks instead.
-    @Test("The prompt and its keys survive when background jobs have taken all threads")
+    @Test("The prompt and its keys survive when background jobs have taken all threads", .limitsMemory)
     func threads() throws {
       let (stackKiB, stackCount) = (1 << 22, 24)
       let limits = "ulimit -s \(stackKiB) && ulimit -v \(stackKiB * stackCount + stackKiB / 2)"
