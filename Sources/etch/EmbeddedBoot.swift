@@ -32,8 +32,8 @@ struct EmbeddedBoot {
       return node
     } catch {
       ports.removeTemporaryFiles()
+      if case .copy = start { throw error }  // The advice below doesn't fit a directory that is a copy's destination.
       // If the user tried to open a data directory that is in use, suggest other ways to reach its keys.
-      if case .copy = start { throw error }  // Here the directory is a destination.
       guard let error = error as? EtcdError, error.code == .failedPrecondition else { throw error }
       throw start.directory.map(error.explainingDirectoryInUse) ?? error
     }
@@ -48,7 +48,7 @@ struct EmbeddedBoot {
       try Self.rejectMemberSubdirectory(folder)
       return try await startSingleNode(in: folder)
     case .empty: return try await startSingleNode(in: nil)
-    // Start a plain single node if it listens for clients, because their connections can't be moved to a cluster.
+    // A node can later grow into a cluster only if it has no client URLs, because connections can't be moved there.
     case .growing: return try await ports.urlsOfSingleNode().isEmpty ? startGrowingNode() : startSingleNode(in: nil)
     case .copy(let source, let folder, let count):
       if let options = source.replay { return try await replay(options, onto: source, in: folder, nodeCount: count) }
@@ -154,7 +154,7 @@ struct EmbeddedBoot {
   {
     var configuration = EmbeddedCluster.Configuration(nodeCount: count, folder: folder)
     configuration.node = ports.nodeConfiguration
-    // Don't retain old WAL files in memory, where they can't be used for recovery.
+    // Keep only one WAL file (which nil stands for) in memory, where old files can't be used for recovery.
     if folder == nil { configuration.node.retention.walCount = nil }
     if let backup {
       configuration.restore = { name, members, folder, disk throws(EtcdError) in

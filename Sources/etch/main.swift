@@ -42,6 +42,7 @@ if isEtcd || words.dropFirst().first == "serve" {
 }
 
 InheritedDescriptors.record()
+// Hide passwords and other secrets on the command line from the system's list of processes.
 ProcessArguments.hide(SecretArguments.starts(in: arguments), in: arguments)
 // The shell can't import the server's modules, so it gets the list of server flags from this closure.
 let shell = Shell(localNodes: .embedded) {

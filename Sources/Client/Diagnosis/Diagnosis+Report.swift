@@ -22,7 +22,7 @@ extension Diagnosis {
     }
   }
 
-  /// Says that the verdict covers only one machine. It precedes the verdict, which scripts expect on the last line.
+  /// Says that only one machine was checked; nil otherwise. Print it before the verdict, which scripts expect last.
   package var scopeText: String? { omissions.filter { $0.check == .peers }.sentences.first }
 
   package var text: String { text(withEndpoints: false, formatter: \.plainLine) }
@@ -52,7 +52,7 @@ extension Diagnosis {
       if finding.severity <= .warning { text = "\(finding.severity): \(text)" }
       lines.append("  \(text)")
       lines += finding.evidence.map { "    \($0)" }
-      // Several members with the same problem share the advice that follows the last of them.
+      // If consecutive findings have the same advice, print it only after the last of them.
       if let next = remaining.first, next.hasSameAdvice(as: finding) { continue }
       lines += finding.advice(formatter: formatter).map { "    \($0)" }
     }

@@ -61,12 +61,12 @@ package struct Diagnosis: Sendable {
   }()
 
   package let observation: Observation
-  /// Failures come before warnings and notes. The host's own member comes first, and causes precede their effects.
+  /// Failures, then warnings, then notes, with causes before effects. A failure of the `--local` member comes first.
   package let findings: [Finding]
   package let omissions: [Omission]
 
   package init(_ observation: Observation) {
-    if observation.isKine {
+    if observation.isKine {  // kine implements etcd's API on top of SQL, so the rules don't apply to it.
       self.observation = observation
       self.findings = [Kine.finding]
       self.omissions = []
@@ -98,7 +98,7 @@ package struct Diagnosis: Sendable {
     return findings.filter { finding in
       // Keep a recent start only alongside other findings, because on its own it is usually a rolling restart.
       if finding.code == .recentStart { return hasProblems }
-      // Delays explain slow requests, because etcd counts a read that waited for other members as slow.
+      // etcd counts a read that waited for other members as slow, so delays and long waits explain slow requests.
       if hasDelays, finding.code == .slowRequests { return false }
       if hasLongWaits, finding.code == .slowRequests, finding.severity == .note { return false }
       // Drop the advice to omit an endpoint, because it would hide that its member is missing.

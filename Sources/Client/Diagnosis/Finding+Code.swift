@@ -89,8 +89,8 @@ extension Finding.Code {
   enum Trait {
     /// The problem explains why requests to the member are slow.
     case explainsDelays
-    /// The problem doesn't go away by itself, so a rolling restart stops if it is new. Slowness and reconnections are
-    /// normal just after a restart.
+    /// The problem doesn't go away by itself, so a rolling restart stops if it is new. Slowness and reconnections don't
+    /// have this trait, because they are normal just after a restart.
     case lasting
     /// The member might not rejoin after a restart.
     case preventsRejoining

@@ -113,7 +113,7 @@ package struct Notices {
     if previous.member != status.leader {
       return "\(name) is the new leader, replacing \(observation.name(of: previous.member)) (term \(status.raftTerm))"
     }
-    // A new term with the same leader suggests a restart. If a poll saw the member down, that was already announced.
+    // Announce a new term of the same leader, which suggests a restart, unless a member's return was just announced.
     guard previous.term < status.raftTerm, !hasMemberReturned else { return nil }
     return "\(name) was re-elected as leader (term \(status.raftTerm))"
   }

@@ -19,7 +19,7 @@ package struct SpaceRepair: Sendable {
   package init(_ diagnosis: Diagnosis) throws(EtcdError) {
     let observation = diagnosis.observation
     try Self.checkSafety(diagnosis)
-    // A member that is still over its quota raises the alarm again with the next write that it applies.
+    // All members must be reachable: one that stays over its quota raises the alarm again when it next applies a write.
     let unreachable = observation.probes(.unreachable, .unknown).map(\.name)
     if !unreachable.isEmpty {
       throw Self.refusal(

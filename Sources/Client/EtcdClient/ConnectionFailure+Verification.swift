@@ -1,6 +1,6 @@
 import EtcdAPI
 
-// Why a server at an advertised address is not used.
+// The reasons for not using the server at an address that a member advertises.
 extension ConnectionFailure {
   static let unresponsive = ConnectionFailure(
     cause: """

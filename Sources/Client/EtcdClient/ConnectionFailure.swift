@@ -10,7 +10,7 @@ struct ConnectionFailure: Error, Equatable, Sendable {
   var remedy: String
   var kind = EtcdError.ConnectionProblem.network
 
-  /// For an endpoint that didn't respond before the caller's deadline.
+  /// The failure of an endpoint that didn't respond before the caller's deadline.
   static let silent = ConnectionFailure(cause: "the connection timed out", remedy: Remedy.reach)
 
   static func wrongScheme(_ endpoint: Endpoint, serverUsesTLS: Bool) -> ConnectionFailure {
@@ -52,15 +52,14 @@ extension EtcdError {
 }
 
 extension IOError {
-  /// `connection reset by peer`, without the name of the system call.
+  /// The system's text for the error, such as `connection reset by peer`, without the name of the system call.
   var plainReason: String { String(cString: strerror(errnoCode)).lowercased() }
 }
 
 private enum Remedy {
   static let start = "check that etcd is running and listens at this address, or pass another with --endpoints"
   static let reach = "check that the host is up and no firewall blocks it, or use another endpoint"
-  static let clientURL =
-    "use etcd's client URL (usually port 2379), not its peer URL (2380) or metrics URL"
+  static let clientURL = "use etcd's client URL (usually port 2379), not its peer URL (2380) or metrics URL"
 }
 
 extension ConnectionFailure {

@@ -3,7 +3,7 @@ import GRPCWire
 import NIOCore
 import Synchronization
 
-/// Maintains a connection to one of several endpoints, and carries out the decisions of ``EndpointBalancer``.
+/// Maintains a connection to one of several endpoints. It performs the steps that an ``EndpointBalancer`` chooses.
 final class Connector: Sendable {
   /// An established connection, with its endpoint and that endpoint's index in the balancer.
   struct Live: Sendable {
@@ -34,7 +34,7 @@ final class Connector: Sendable {
     var balancer: EndpointBalancer
     var live: Live?
     var lastEndpoint: Endpoint?
-    var attempts: [Int: Task<Void, Never>] = [:]
+    var attempts: [Int: Task<Void, Never>] = [:]  // The connection attempts in progress, by endpoint index.
     var histories: [Int: DialHistory] = [:]
     var waiters: [UInt64: Waiter] = [:]
     var lastWaiterID: UInt64 = 0
@@ -100,16 +100,14 @@ final class Connector: Sendable {
       return state.lastWaiterID
     }
     let result = await withTaskCancellationHandler {
-      await withCheckedContinuation { continuation in
-        addWaiter(id, until: deadline, waitPolicy, continuation)
-      }
+      await withCheckedContinuation { continuation in addWaiter(id, until: deadline, waitPolicy, continuation) }
     } onCancel: {
       failWaiter(id, with: .cancelled)
     }
     return try result.get()
   }
 
-  /// Tries another endpoint first, because this connection's server is unavailable. Its open calls continue.
+  /// Gives up a connection whose server is unavailable, so that another endpoint is tried first. Open calls continue.
   ///
   /// - Parameter isDead: true if the connection is unusable, so that it is closed even if there is no other endpoint.
   func leave(_ live: Live, isDead: Bool = false) {
@@ -178,9 +176,7 @@ final class Connector: Sendable {
       var waiter = Waiter(
         continuation: continuation, waitPolicy: waitPolicy ?? (state.hasConnected ? .untilDeadline : .oneRound))
       if let deadline {
-        waiter.timer = dialer.loop.scheduleTask(in: TimeAmount(max(.zero, deadline - now))) {
-          self.timeOut(id)
-        }
+        waiter.timer = dialer.loop.scheduleTask(in: TimeAmount(max(.zero, deadline - now))) { self.timeOut(id) }
       }
       if let waitObserver {
         let mayWaitLongEnough = if let deadline { deadline - now > waitObserver.reportDelay } else { true }

@@ -44,6 +44,7 @@ struct Dialer: Sendable {
     let usesTLS = tls.isUsed(for: endpoint)
     switch error {
     case .closedDuringHandshake, .notHTTP2, .tlsFailed(_, peerCertificate: nil):
+      // These errors may mean that only one side uses TLS, so test whether the server accepts the other scheme.
       if await accepts(tls: !usesTLS, endpoint) { return .wrongScheme(endpoint, serverUsesTLS: !usesTLS) }
     default: break
     }

@@ -76,9 +76,7 @@ struct Endpoint: Sendable, Hashable {
       port = authority[colon...]
     }
     guard !host.isEmpty else { throw invalid(text, "the host is missing") }
-    guard !host.contains("@") else {
-      throw invalid(text, "'\(host)' is not a valid host")
-    }
+    guard !host.contains("@") else { throw invalid(text, "'\(host)' is not a valid host") }
     guard !port.isEmpty else { return .host(String(host), port: defaultPort) }
     guard let number = UInt16(port.dropFirst()), number > 0 else {
       throw invalid(text, "the port '\(port.dropFirst())' is not a number from 1 to 65535")

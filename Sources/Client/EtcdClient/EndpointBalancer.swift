@@ -1,4 +1,4 @@
-/// Decides which endpoint to connect to, and when. It performs no I/O: the current time goes in, steps come out.
+/// Decides which endpoint to connect to, and when. It performs no I/O, but returns steps for its caller to perform.
 ///
 ///     endpoints:  a      b      c          one connection is enough; it is kept until it breaks or its server
 ///     0 ms        ->                       reports that it is unavailable
@@ -19,7 +19,7 @@ struct EndpointBalancer: Sendable {
     case allFailed
   }
 
-  static let stagger = Duration.milliseconds(250)
+  static let stagger = Duration.milliseconds(250)  // The delay before the next endpoint is tried in parallel.
   static let backoff = Duration.milliseconds(100)
   static let backoffDoublingsMax = 3
 
@@ -36,11 +36,11 @@ struct EndpointBalancer: Sendable {
   }
 
   private var states: [State]
-  private var failures: [Int]
+  private var failures: [Int]  // The number of consecutive failures of each endpoint.
   private var phase = Phase.idle
   /// The endpoints still to be tried in this round, in order.
   private var queue: [Int] = []
-  /// The endpoint to start a round with: the last that worked, or the one after it if that became unavailable.
+  /// The endpoint to try first in a round: the last one that worked, or its successor if it became unavailable.
   private var first = 0
 
   init(count: Int) {
@@ -94,7 +94,7 @@ struct EndpointBalancer: Sendable {
     guard case .racing = phase else { return [] }
     if let next = tryNext(at: now) { return next }
     guard isConnecting else { return beginRound(at: now) }
-    // A silent endpoint takes long to fail. Meanwhile, try those again that have failed.
+    // An attempt on a silent endpoint takes long to fail. Meanwhile, retry the endpoints whose backoff has ended.
     queue = states.indices.filter { if case .backingOff(let until) = states[$0] { until <= now } else { false } }
     if let next = tryNext(at: now) { return next }
     return isBackingOff ? [.wake(at: earliestBackoffEnd())] : []
@@ -103,7 +103,7 @@ struct EndpointBalancer: Sendable {
   private var isConnecting: Bool { states.contains { if case .connecting = $0 { true } else { false } } }
   private var isBackingOff: Bool { states.contains { if case .backingOff = $0 { true } else { false } } }
 
-  /// The current connection broke, or its server is unavailable. Another endpoint will be tried first.
+  /// Records that the connection broke, or that its server is unavailable. Another endpoint will be tried first.
   mutating func left(_ endpoint: Int, at now: Instant) {
     guard case .using(endpoint) = phase else { return }
     backOff(endpoint, at: now)
@@ -111,7 +111,7 @@ struct EndpointBalancer: Sendable {
     first = (endpoint + 1) % states.count
   }
 
-  /// No connection is needed for now.
+  /// Stops trying endpoints, because no connection is needed for now.
   mutating func pause() {
     if case .racing = phase { phase = .idle }
   }

@@ -9,6 +9,7 @@ struct CallFacts: Sendable {
   var commandTimeout: Duration
 }
 
+// In these errors, `plainly:` is a clearer message for a terminal. Scripts may match the first message, so it stays.
 extension EtcdError {
   /// Converts a failed call's status, with cause and remedy if known.
   init(_ status: GRPCStatus, _ facts: CallFacts) {
@@ -46,21 +47,19 @@ extension EtcdError {
       remedy: "use the client URL of a server that runs etcd 3.4 or later")
   }
 
-  /// Explains an HTTP status that a proxy in front of etcd sends; nil for others.
+  /// Explains an HTTP status that a proxy in front of etcd typically sends. Returns nil for any other status.
   private static func fromProxy(_ status: Int, _ code: Code, _ facts: CallFacts) -> EtcdError? {
     let proxy = "the proxy at \(facts.endpoint)"
     func unanswered(_ cause: String, _ remedy: String) -> EtcdError {
       EtcdError(
         code, "\(proxy) got no answer from etcd", plainly: "\(proxy) received no response from etcd",
-        cause: "\(cause) (HTTP status \(status))",
-        remedy: facts.withWriteWarning(remedy))
+        cause: "\(cause) (HTTP status \(status))", remedy: facts.withWriteWarning(remedy))
     }
     return switch status {
     case 502:
       unanswered(
         "the proxy could not connect to the member, or lost its connection",
-        "check the proxy's log and the members behind the proxy"
-      )
+        "check the proxy's log and the members behind the proxy")
     case 503:
       unanswered("none of the members behind the proxy is up", "check the proxy's log and the members behind the proxy")
     case 504:
@@ -77,8 +76,7 @@ extension EtcdError {
     case 429:
       EtcdError(
         code, "\(proxy) refused the call", plainly: "\(proxy) rejected the request",
-        cause: "the proxy's rate limit was exceeded (HTTP status 429)",
-        remedy: "try again later")
+        cause: "the proxy's rate limit was exceeded (HTTP status 429)", remedy: "try again later")
     case 401, 403:
       EtcdError(
         code, "\(facts.endpoint) refused the call", plainly: "\(facts.endpoint) rejected the request",
@@ -88,7 +86,7 @@ extension EtcdError {
     }
   }
 
-  /// There was no response within the command's time limit.
+  /// The error for a call that got no response within the command's time limit.
   static func unanswered(_ facts: CallFacts) -> EtcdError {
     EtcdError(
       .deadlineExceeded, "no answer from \(facts.endpoint) within \(facts.commandTimeout.secondsText)",
@@ -97,7 +95,7 @@ extension EtcdError {
   }
 
   private func explained(_ facts: CallFacts) -> EtcdError {
-    // gRPC refuses very large requests before etcd can, so look up the explanation of etcd's own error for them.
+    // gRPC refuses a very large request before etcd sees it. Explain that like etcd's "request is too large".
     let key = message.hasPrefix("grpc: received message larger than max") ? EtcdError.requestTooLarge.message : message
     if self.is(.invalidAuthToken), facts.user == nil {
       return explained(
@@ -157,8 +155,7 @@ extension EtcdError {
     streamWithOrder.message: ("streamed results are always sorted by key", "omit --stream"),
     streamWithFilter.message: ("streamed results can't be filtered by revision", "omit --stream"),
     noLeader.message: (
-      "the member responds, but its cluster has no leader: too few members are up and connected",
-      quorumRemedy
+      "the member responds, but its cluster has no leader: too few members are up and connected", quorumRemedy
     ),
     timeout.message: (
       "the member responds, but the request wasn't committed in time: the cluster is overloaded or has no leader",
@@ -192,7 +189,7 @@ extension EtcdError {
       "raise the server's --max-txn-ops, or split the transaction if it doesn't have to be atomic"
     ),
     authNotEnabled.message: ("authentication is disabled in this cluster", "omit --user"),
-    // The client has already replaced a token that has merely expired, or that a restarted member has forgotten.
+    // Expiry or a member's restart can't be the cause, because the client has already retried with a new token.
     invalidAuthToken.message: (
       "the authentication token was not accepted, although etch had just logged in",
       """

@@ -1,8 +1,8 @@
 import GRPCWire
 
-/// The members that may take the place of a client's given endpoints.
+/// The addresses of discovered members to which a client may fail over, besides the endpoints that the user has given.
 struct FailoverEndpoints: Sendable {
-  let roster: MemberRoster
+  let roster: MemberRoster  // Keeps the discovered members, and which of their addresses are trusted.
   let given: [Endpoint]
   let dialer: MemberDialer
 
@@ -31,7 +31,7 @@ struct FailoverEndpoints: Sendable {
         cause: "the server at this address belongs to a different cluster",
         remedy: "to switch to that cluster, use `connect` with this address")
     }
-    guard given.contains(endpoint) || endpoints.contains(endpoint) else { throw .silent }
+    guard given.contains(endpoint) || endpoints.contains(endpoint) else { throw .silent }  // It is no longer usable.
     return try await dialer.connect(to: endpoint, in: roster.cluster, progress: progress)
   }
 

@@ -13,8 +13,8 @@ package struct KnownCluster: Sendable {
   package private(set) var members: [Member] = []
   /// The member that returned the member list.
   private(set) var reportingMember: Member?
-  private var trustsAll = false
-  private var proven: Set<String> = []
+  private var trustsAll = false  // True in the first case above, which covers every address.
+  private var proven: Set<String> = []  // The addresses that are trusted because of the second case.
   private var memberIDsByEndpoint: [Endpoint: UInt64] = [:]
 
   /// - Parameter earlier: what is known so far; ignored if it is about another cluster.
@@ -52,7 +52,7 @@ package struct KnownCluster: Sendable {
 
   package func trusts(_ url: String) -> Bool { trustsAll || proven.contains(url) }
 
-  /// True for a learner. Its ID depends on the time at which it was added, so no other cluster has the same ID.
+  /// True if no other cluster has this member ID. That holds for a learner, whose ID depends on when it was added.
   func hasUniqueID(_ memberID: UInt64) -> Bool { members.contains { $0.id == memberID && $0.isLearner } }
 
   /// The candidates for failover, which are the voters' client URLs; empty for a cluster of one member.

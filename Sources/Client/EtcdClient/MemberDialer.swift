@@ -15,7 +15,7 @@ final class MemberDialer: Sendable {
   /// A cluster as one trusted server has listed it.
   private struct Listing {
     var cluster: KnownCluster
-    /// The server that returned the list; nil if the list comes from the roster, which clients share.
+    /// The server that returned the list; nil if the list comes from the ``MemberRoster``, which clients share.
     var source: ServerIdentity?
   }
 
@@ -133,7 +133,7 @@ final class MemberDialer: Sendable {
     }
     let matches = candidates.filter { $0.cluster.isMember(header) }
     if !matches.isEmpty { return (header.memberID, matches) }
-    // An empty listing comes from etcd's gRPC proxy. Compare with the cluster ID that it passes on in other responses.
+    // etcd's gRPC proxy lists no real members. So compare with the cluster ID in the proxy's other responses.
     for listing in candidates where listing.cluster.members.isEmpty {
       if try await listing.source?.header()?.clusterID == header.clusterID { return (header.memberID, [listing]) }
     }
@@ -141,7 +141,8 @@ final class MemberDialer: Sendable {
     throw .otherCluster(id: header.clusterID)
   }
 
-  /// Trusts the server's address if it is in sync with the listing's source, unlike another cluster with the same IDs.
+  /// Marks the server's address as trusted, and returns true, if the server is in sync with the listing's source. A
+  /// server of another cluster with the same IDs would not be in sync.
   private func establishTrust(_ server: ServerIdentity, against listing: Listing) async -> Bool {
     guard let source = listing.source else { return false }
     var isProven = await server.isInSync(with: source)

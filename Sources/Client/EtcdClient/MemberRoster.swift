@@ -1,8 +1,8 @@
 import EtcdAPI
 import Synchronization
 
-/// Keeps the members that clients have discovered, so that they can fail over. All clients with the same endpoints
-/// and TLS settings may share one.
+/// Keeps the members that clients have discovered, so that the clients can fail over. All clients with the same
+/// endpoints and TLS settings may share one roster.
 package final class MemberRoster: Sendable, Equatable {
   private struct State {
     var cluster: KnownCluster?
@@ -23,7 +23,7 @@ package final class MemberRoster: Sendable, Equatable {
   /// The discovered cluster; nil until a member has returned the member list.
   package var cluster: KnownCluster? { state.withLock { $0.cluster } }
 
-  /// The given endpoints that now lead to a different cluster. They are not used.
+  /// The endpoints that the user has given, but that now lead to a different cluster. They are not used.
   package var foreignEndpoints: Set<String> {
     get { state.withLock { $0.foreignEndpoints } }
     set { state.withLock { $0.foreignEndpoints = newValue } }
@@ -41,7 +41,7 @@ package final class MemberRoster: Sendable, Equatable {
     }
   }
 
-  /// The addresses that are due for verification. Failed ones are retried with exponential backoff.
+  /// Returns the untrusted addresses if a verification is due, and schedules the next one with exponential backoff.
   func takeUnverified() -> [String] {
     state.withLock { state in
       guard let cluster = state.cluster, state.nextVerification <= .now else { return [] }

@@ -18,7 +18,7 @@ struct PageRequest {
   let dialer: Dialer
   let endpoint: Endpoint
   let deadline: ContinuousClock.Instant
-  /// Replaces an earlier ``deadline`` once the page has begun to arrive.
+  /// A later deadline that replaces ``deadline`` once the page has begun to arrive.
   var extendedDeadline: ContinuousClock.Instant?
 
   /// Fetches the whole page, or throws. A truncated metrics page would wrongly suggest that the member lacks peers.

@@ -21,7 +21,8 @@ extension RemoteEtcd {
     }
     let response = try Response.decoded(from: answer.result, of: answer.live.endpoint)
     if let list = MemberList(in: response) {
-      // Ignore the list from an endpoint that the caller chose, unless the user configured that endpoint too.
+      // If the caller chose the endpoint, don't use its member list for failover. Use the list to verify other servers
+      // only if the user configured that endpoint too.
       if pinned == nil { connector.failoverEndpoints?.learn(list, at: answer.live.endpoint) }
       if pinned == nil || connector.given.contains(answer.live.endpoint) { memberDialer.learn(list, over: answer.live) }
     }
@@ -47,6 +48,7 @@ extension RemoteEtcd {
     _ method: EtcdMethod, at pinned: Connector? = nil, needsLeader: @autoclosure () -> Bool = false,
     fallback: Connector.Live? = nil, _ body: Attempt<Result>
   ) async throws(EtcdError) -> (result: Result, live: Connector.Live) {
+    // An address that the user didn't configure is verified against the member list, so fetch the list first.
     if let pinned, memberDialer.needsMemberList(for: pinned.given[0]) { _ = try await memberList(MemberListRequest()) }
     let connector = pinned ?? self.connector
     try await awaitStartup(of: connector)
@@ -59,7 +61,7 @@ extension RemoteEtcd {
     var hasRenewedToken = false
     /// True once a connection was refused. It stays true while the restarting server accepts but doesn't answer.
     var wasRefused = false
-    /// The server's last error. If the time runs out after it, it explains more than a timeout does.
+    /// The server's last error. If the time runs out later, this error is reported, as it says more than a timeout.
     var lastServerError: (status: GRPCStatus, facts: CallFacts)?
     var loginFailure: EtcdError?
     while true {
@@ -74,6 +76,7 @@ extension RemoteEtcd {
         } catch {
           guard error.code == .unavailable else { throw error }
           if error.connectionProblem == .refused { wasRefused = true }
+          // A server that refuses connections may be restarting. Don't count the time of its shutdown against the call.
           if pinned == nil, wasRefused,
             let extendedDeadline = deadlineAllowingForShutdown(ofCallAt: callStart, timeout: timeout),
             extendedDeadline > deadline
@@ -138,7 +141,7 @@ extension RemoteEtcd {
     }
   }
 
-  /// Requests a token. The password goes only to a trusted endpoint, which suffices: tokens work on every member.
+  /// Requests a token from an endpoint that is trusted with the password. The token then works on every member.
   private func logIn(
     after generation: Int, over live: Connector.Live, of owner: Connector, until deadline: ContinuousClock.Instant
   ) async throws(EtcdError) {
@@ -160,6 +163,7 @@ extension RemoteEtcd {
     }
   }
 
+  /// Before the first connection, waits until `startupDeadline` for a server that is still starting.
   private func awaitStartup(of connector: Connector) async throws(EtcdError) {
     guard let deadline = configuration.startupDeadline, !hasConnected.load(ordering: .relaxed), .now < deadline,
       // Don't wait for a specific member among several, because it may be down permanently.
@@ -258,6 +262,7 @@ extension RemoteEtcd {
 }
 
 extension Message {
+  /// The size to expect of the response to this request. Only a read of a range of keys gets an unusual size.
   var responseSize: ResponseSize {
     guard let read = self as? RangeRequest, !read.rangeEnd.isEmpty else { return .usual }
     return ResponseLimit.bytes.map(ResponseSize.atMost) ?? .large

@@ -18,7 +18,7 @@ extension RemoteEtcd {
   }
 
   package enum PortState: Sendable {
-    /// The port accepts connections. The chain is what it presents, whether valid or not; nil without TLS.
+    /// The port accepts connections. Carries the server's certificate chain, whether valid or not; nil without TLS.
     case open(CertificateChain?)
     case refused
     /// The server has ended the handshake before it showed a certificate.

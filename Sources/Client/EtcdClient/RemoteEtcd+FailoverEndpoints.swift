@@ -1,6 +1,6 @@
 import EtcdAPI
 
-// Failover to members that the user didn't list. It requires a ``MemberRoster``.
+// Failover to members that the user didn't list. It requires a ``MemberRoster``, which keeps the discovered members.
 extension RemoteEtcd {
   package var roster: MemberRoster? { configuration.roster }
 

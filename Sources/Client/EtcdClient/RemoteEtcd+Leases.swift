@@ -42,7 +42,7 @@ extension RemoteEtcd: LeaseRenewalSource {
     }
   }
 
-  /// Covers the seven seconds that a stopping etcd waits for open streams, with its default election timeout.
+  /// The time to allow for a shutdown. With its default election timeout, etcd waits seven seconds for open streams.
   private static let stopDelayMax = Duration.seconds(10)
 
   /// Extends the deadline of a call that waits for a server to restart. A stopping etcd refuses connections, but keeps
@@ -54,7 +54,7 @@ extension RemoteEtcd: LeaseRenewalSource {
   {
     // Don't extend a shortened timeout: it belongs to a probe, whose caller needs a prompt answer.
     guard timeout >= configuration.commandTimeout, let stream = renewals.withLock({ $0.stream }) else { return nil }
-    return min(stream.lastOpen, start + Self.stopDelayMax) + timeout
+    return min(stream.lastOpen, start + Self.stopDelayMax) + timeout  // The timeout starts when the stream ends.
   }
 
   private var openRenewalStream: RenewalStream? {
@@ -80,7 +80,8 @@ extension RemoteEtcd: LeaseRenewalSource {
       do throws(GRPCStatus) {
         return try await stream.renew(request, until: deadline)
       } catch {
-        // Retry on a new stream if there is time, because the error may affect only this one, as an expired token does.
+        // Give up after a timeout or a cancellation. After other errors, continue with a new stream, because the error
+        // may affect only this stream, as an expired token does.
         if error == .deadlineExceeded || Task.isCancelled { throw error }
       }
     }

@@ -4,9 +4,7 @@ import NIOCore
 
 extension RemoteEtcd: MetricsSource {
   /// Reads a member's `/metrics`, in Prometheus's text format.
-  public func metrics(at url: String) async throws(EtcdError) -> String {
-    try await metricsResponse(at: url).text
-  }
+  public func metrics(at url: String) async throws(EtcdError) -> String { try await metricsResponse(at: url).text }
 
   /// - Parameter extendedDeadline: a later deadline that replaces the command timeout once the page begins to arrive.
   package func metricsResponse(at url: String, extendedDeadline: ContinuousClock.Instant? = nil)

@@ -7,10 +7,10 @@ import Synchronization
 
 /// A client for a remote cluster, over gRPC.
 ///
-/// It connects at the first call, and uses one connection for all calls, to the first endpoint that responds. If it
-/// breaks, or its member is unavailable, another endpoint takes over (``EndpointBalancer``). Failed calls are repeated
-/// according to ``RetryPolicy``. Before the first connection, a call fails as soon as all endpoints have failed, unless
-/// the configuration says to wait; later it waits for one to return, within its time limit.
+/// It connects at the first call, to the first endpoint that responds, and uses that connection for all calls. If the
+/// connection breaks, or its member is unavailable, another endpoint takes over (``EndpointBalancer``). Failed calls
+/// are repeated according to ``RetryPolicy``. Before the first connection, a call fails as soon as all endpoints have
+/// failed, unless the configuration says to wait. Later, a call waits for an endpoint to return, within its time limit.
 public final class RemoteEtcd: Etcd {
   /// The configured endpoints, or the member to which the client has failed over.
   public var endpoints: [String] { if let failover { [failover] } else { givenEndpoints } }
@@ -20,7 +20,7 @@ public final class RemoteEtcd: Etcd {
   let memberDialer: MemberDialer
   let connector: Connector
   let hasConnected = Atomic(false)
-  /// The watches to move when the client fails over. They are tracked only if the client has a roster.
+  /// The watches to move when the client fails over. They are tracked only with a ``MemberRoster``.
   let openWatches = Mutex<[ResumingWatch.Reference]>([])
   let renewals = Mutex(Renewals())
   /// Connections for calls to a specific endpoint; nil after ``close()``.
@@ -89,7 +89,7 @@ public final class RemoteEtcd: Etcd {
     let tooManyFiles = EtcdError(
       .resourceExhausted, "too many open files", remedy: "raise the limit on open files, then start etch again",
       run: [.system("ulimit -n 1024")])
-    // Three each for the standard streams and the event loop, five for Dispatch, two for signals, and a socket.
+    // The standard streams and the event loop need three descriptors each, Dispatch five, signals two, a socket one.
     let descriptorsNeeded = 14
     if ResourceLimit.openFiles.current < descriptorsNeeded { throw tooManyFiles }
     do {

@@ -37,7 +37,8 @@ extension ResumingWatch: RemoteWatch {
     throw GRPCStatus(.unavailable, "the server ended the watch without a response")
   }
 
-  /// Starts a task that sends a progress request at each interval, alternating with a read while the watch is quiet.
+  /// Starts a task that sends a progress request at each interval. While no events arrive, it makes a linearizable read
+  /// instead at every second interval, or at every interval if the server takes no progress requests.
   ///
   /// Progress keeps the position ahead of compaction, and the stream within a proxy's idle timeout. Only the read shows
   /// that the member is up to date.
@@ -83,6 +84,7 @@ extension ResumingWatch: RemoteWatch {
     for pauses in 0..<Self.catchUpPausesMax {
       await requestOwnProgress(unlessPast: revision)
       let isCurrent = state.withLock { state in
+        // Without progress requests, nothing confirms that the watch has caught up, so assume it after one pause.
         let isAssumedCurrent = !state.supportsProgressRequests && pauses > 0
         return state.isEstablished && (state.position.request.startRevision > revision || isAssumedCurrent)
       }
@@ -92,6 +94,7 @@ extension ResumingWatch: RemoteWatch {
     throw outage.reportedReason ?? Self.stalled
   }
 
+  /// Requests progress only to advance the watch's position, unless the position is already past `revision`.
   private func requestOwnProgress(unlessPast revision: Int64 = .max) async {
     let stream: GRPCStream? = state.withLock { state in
       guard state.isEstablished, state.supportsProgressRequests, state.position.request.startRevision <= revision
@@ -101,10 +104,11 @@ extension ResumingWatch: RemoteWatch {
     try? await stream?.send(Self.progressRequest)
   }
 
-  /// Tests the member with a read. Reports a stall or abandons the stream, unless a busy network explains the delay.
+  /// Tests the member with a read. Reports a stall if the read is slow, and abandons the stream on an outage or a
+  /// timeout, unless a busy network explains the delay. After a successful read, moves to the client's connection.
   private func checkMember() async {
     let stream = state.withLock { $0.stream }
-    let stallTimer = Task {
+    let stallTimer = Task {  // Its result is true if a saturated link explains the delay.
       try await Task.sleep(for: Self.stallThreshold)
       if await isLinkSaturated() { return true }
       if outage.reportedReason == nil { outage.record(Self.stalled, reportingAfter: .zero) }
@@ -152,7 +156,7 @@ extension ResumingWatch: RemoteWatch {
     }
   }
 
-  /// Makes a linearizable read. If the history was rolled back, drops the stream, so that reopening it reports that.
+  /// Makes a linearizable read. If the history was rolled back, drops the stream, so that `verify` reports the change.
   ///
   /// - Returns: the cluster's revision; nil if the server refused the read, as it does after `auth enable`.
   private func readRevision() async throws(EtcdError) -> Int64? {
@@ -176,8 +180,9 @@ extension ResumingWatch: RemoteWatch {
         drop(stream)
         throw error
       }
-      // Retry if a backlog of events delayed the read. Flow control soon pauses them, as nothing consumes them yet.
+      // Retry if a backlog of events delayed the read. Flow control soon stops the events, which have no reader yet.
       if error.code == .deadlineExceeded, await isConnectionBusy() { return try await verify(stream, created: created) }
+      // Accept the stream without a comparison, unless the server is unavailable or seems to have lost history.
       let isInDoubt = error.isUnavailableOrTimeout || state.withLock { $0.mark.suggestsLostHistory(in: created.header) }
       if isInDoubt { return abandon(stream, because: error) }
     }
@@ -206,6 +211,7 @@ extension ResumingWatch: RemoteWatch {
     return (header, change)
   }
 
+  /// Continues the watch from the current revision of a cluster that was wiped or restored, and reports the change.
   private func restart(after header: ResponseHeader, dropping stream: GRPCStream, because change: HistoryChange) {
     drop(stream)
     state.withLock { state in

@@ -10,11 +10,11 @@ import Synchronization
 /// to the server.
 ///
 /// The stream requires a leader, so a member that loses contact with the others ends it, and another endpoint is tried.
-/// Whenever its silence may hide changes, the watch sends a ``WatchReport``.
+/// Whenever the absence of events may hide changes, as in an outage, the watch sends its observer a ``WatchReport``.
 final class ResumingWatch: Sendable {
   struct State {
-    var position: WatchPosition
-    var mark = HistoryMark()
+    var position: WatchPosition  // The revision from which to resume.
+    var mark = HistoryMark()  // The newest history that the watch has seen, to detect a wipe or a restore.
     var stream: GRPCStream? { didSet { isEstablished = false } }
     /// True once the server has created the watch on this stream, and has shown that it has the same history.
     var isEstablished = false
@@ -23,20 +23,20 @@ final class ResumingWatch: Sendable {
     var live: Connector.Live?
     /// The generation of the auth token with which the stream was opened.
     var generation = 0
-    /// The first response of the watch, or of a new history.
+    /// A response for `next()` to return first. It begins the watch, or a new history after a wipe or a restore.
     var pending: WatchResponse?
     var reopening: Task<Result<Void, EtcdError>, Never>?
     /// Consecutive streams that ended without a response.
     var failures = 0
     var hasRenewedToken = false
-    var wantsProgress = false
+    var wantsProgress = false  // True while the caller's progress request waits for a stream that supports it.
     /// Whether the stream's server is known to take progress requests; see ``ResumingWatch/watchID``.
     var supportsProgressRequests = false
-    var poller: Task<Void, Never>?
+    var poller: Task<Void, Never>?  // The task of `startPolling()`.
     /// True if events, or parts of them, have arrived since the poller last looked.
     var hasNewEvents = false
-    var isReaderWaiting = false
-    var suspension = SuspensionDetector()
+    var isReaderWaiting = false  // True while `next()` waits for a response.
+    var suspension = SuspensionDetector()  // Events that piled up while the process was suspended are a backlog.
     var lastBacklogRevision: Int64 = 0  // Events up to this revision are a backlog, not live changes.
     var isOver = false
   }
@@ -49,7 +49,7 @@ final class ResumingWatch: Sendable {
   let state: Mutex<State>
   let observer = WatchStream.observer
   let outage: Outage
-  /// True to request ``watchID``; false for kine, which has to choose the ID itself.
+  /// True to request ``watchID``. False for kine (an etcd API on top of SQL), which has to choose the ID itself.
   private let choosesID: Bool
   private let splitsResponses = WatchStream.splitsLargeResponses
 
@@ -146,11 +146,9 @@ final class ResumingWatch: Sendable {
     }
   }
 
-  func cancel() {
-    finish()
-  }
+  func cancel() { finish() }
 
-  /// Resumes over this connection, if the watch is on another.
+  /// Drops the stream unless it uses this connection, so that the watch reopens on the client's current connection.
   func move(to live: Connector.Live) {
     let oldStream: GRPCStream? = state.withLock { state in
       if state.live?.connection === live.connection { return nil }
@@ -202,6 +200,7 @@ final class ResumingWatch: Sendable {
 
   private func receive(_ fragment: ByteBuffer) async throws(EtcdError) -> WatchPosition.Outcome {
     guard let response = try await response(completedBy: fragment) else { return .nothing }
+    // The caller gets `created` only once. On a reopened stream, `created` starts a check for a changed history.
     let confirmsReopening = response.created && !response.canceled && state.withLock { $0.position.isCreated }
     if confirmsReopening {
       guard let stream = state.withLock({ $0.stream }) else { return .nothing }
@@ -228,7 +227,7 @@ final class ResumingWatch: Sendable {
       return nil
     }
     let hasExpectedID = choosesID ? response.watchID == Self.watchID : response.watchID >= 0
-    guard hasExpectedID else { return response }
+    guard hasExpectedID else { return response }  // For example, a progress response, or one from etcd's gRPC proxy.
     response.watchID = callersID
     guard response.created else { return response }
     let wantsProgress = state.withLock { state in

@@ -8,9 +8,9 @@ import SwiftProtobuf
 /// No single request works everywhere:
 ///
 ///     member list   answered even while the database is locked, but not by a learner
-///     status        answered by a learner too; recent releases require a login for both
+///     status        answered by a learner too; recent releases require a login for the status and the member list
 ///     watch         refused without a login, but the refusal has a header; a learner doesn't accept the stream
-///     metrics       the only source for a learner that requires a login, and they have only the member ID
+///     metrics       the only source for a learner that requires a login; they show only the member ID
 struct ServerIdentity {
   /// A server's position in its cluster's history.
   private struct Position {
@@ -31,7 +31,7 @@ struct ServerIdentity {
   /// The time limit for each request.
   var timeout = Duration.seconds(5)
 
-  /// How often positions are compared, because a member may briefly lag behind another.
+  /// The number of attempts to match two positions. Several are needed, as a member may briefly lag behind another.
   private static let comparisonsMax = 4
   private static let comparisonPause = Duration.milliseconds(100)
 
@@ -63,7 +63,7 @@ struct ServerIdentity {
     return summary
   }
 
-  /// The member, among these, whose ID appears in the server's metrics.
+  /// Returns the element of `members` whose ID appears in the server's metrics.
   func memberInMetrics(among members: [Member]) async -> Member? {
     guard !members.isEmpty, let process = await processIdentity() else { return nil }
     return members.first { $0.id == process.memberID }
@@ -81,6 +81,7 @@ struct ServerIdentity {
       positions.append(own)
       // Check the earlier positions too, because the trusted server may only now have caught up with them.
       if positions.contains(where: { $0.lies(between: before, and: after) }) {
+        // Servers that claim to be the same member must also be the same process, if their metrics tell.
         if own.header.memberID == after.header.memberID, let isSame = await isSameProcess(as: trusted) { return isSame }
         // At revision 1, which every empty cluster has, accept the match only if the Raft indexes were compared too.
         return own.header.revision > 1 || (own.index != nil && after.index != nil)
@@ -127,7 +128,7 @@ struct ServerIdentity {
       return try await stream.next()
     }
     guard let header = response?.header else { return nil }
-    dialer.identityWatches.record(at: header.memberID)
+    dialer.identityWatches.record(at: header.memberID)  // Lets health checks discount this watch in the metrics.
     return Position(header: header)
   }
 

@@ -14,7 +14,7 @@ struct SuspensionDetector {
     expectedWakeUp = nil
   }
 
-  /// True for a moment after a suspension, even if the timer has yet to fire.
+  /// True for `backlogTime` after a suspension. It detects the suspension even if the overdue timer has yet to fire.
   mutating func isReadingBacklog() -> Bool {
     let now = ContinuousClock.now
     detectSuspension(at: now)

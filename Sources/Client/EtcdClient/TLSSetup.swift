@@ -162,8 +162,8 @@ final class TLSSetup: Sendable {
 
   // MARK: Files
 
-  /// The contents of the files. If they have changed and can't be used, the contents before that stay in use: someone
-  /// may be replacing them, one after the other.
+  /// The contents of the files. If the files have changed and can't be used, the previous contents stay in use, because
+  /// someone may be replacing the files one after the other.
   private func currentContents() throws(EtcdError) -> Contents {
     let files = [options?.caFile, options?.certificateFile, options?.keyFile]
     let stamps = files.map { $0.flatMap(FileStamp.init) }
@@ -212,8 +212,7 @@ final class TLSSetup: Sendable {
     }
     do {
       let context = try NIOSSLContext(configuration: configuration)
-      return Contents(
-        configuration: configuration, context: context, authorities: authorities, ownChain: ownChain)
+      return Contents(configuration: configuration, context: context, authorities: authorities, ownChain: ownChain)
     } catch {
       throw inconsistentOptions(
         "\(options.keyFile ?? "the key") does not match \(options.certificateFile ?? "the certificate")",

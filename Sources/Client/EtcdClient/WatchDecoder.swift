@@ -5,7 +5,7 @@ import SwiftProtobuf
 
 /// Decodes a watch's responses from the fragments of ``ResponseSize/unbounded(window:)``.
 ///
-/// A response can be huge, because etcd sends a watch that is behind 1,000 revisions at once, whatever their size.
+/// A response can be huge: to a watch that is behind, etcd sends 1,000 revisions at once, whatever their size.
 /// etcd's own `fragment` option is no help, because it takes the server quadratic time.
 struct WatchDecoder {
   private static let partSize = 1 << 20

@@ -52,7 +52,8 @@ package struct ClusterIdentity: Sendable {
     machines.formUnion(other.machines)
   }
 
-  /// True if both may be the same cluster, judging by their CAs, then their IDs, and then their hosts and addresses.
+  /// True if both may be the same cluster. It compares their CAs (only across different SSH hosts), then their IDs, and
+  /// then their hosts and addresses.
   package func mayBe(_ other: ClusterIdentity) -> Bool {
     let areAuthoritiesKnown = !authorities.isEmpty && !other.authorities.isEmpty
     if sshHost != other.sshHost, areAuthoritiesKnown, authorities.isDisjoint(with: other.authorities) { return false }
@@ -63,7 +64,7 @@ package struct ClusterIdentity: Sendable {
     }
     if hasMember(onHostOf: other) || other.hasMember(onHostOf: self) { return true }
     let shared = reached.union(advertised).intersection(other.reached.union(other.advertised))
-    // Across SSH hosts, ignore local addresses, because they refer to different machines.
+    // Across SSH hosts, ignore local addresses, which refer to different machines. A socket's address may be empty.
     guard sshHost == other.sshHost else { return shared.contains { !$0.isEmpty && !Self.isLocal(String($0)) } }
     return !shared.isEmpty || (configuration != nil && configuration == other.configuration)
   }
@@ -77,7 +78,7 @@ package struct ClusterIdentity: Sendable {
     return machines.contains(Self.machine(ownHost))
   }
 
-  /// The SSH host if a member runs on it; nil if it is only a jump host.
+  /// The SSH host, unless it is only a jump host: it has no etcd configuration, and some address is not local to it.
   private var sshHostRunningMember: String? {
     let runsMember = configuration != nil || reached.allSatisfy { Self.isLocal(String($0)) }
     return runsMember ? sshHost : nil
@@ -91,6 +92,7 @@ package struct ClusterIdentity: Sendable {
     return isNumeric ? host : host.prefix { $0 != "." }
   }
 
+  /// True if both have the same SSH host and ID, and were reached at a common address or at each other's client URLs.
   package func isCertainly(_ other: ClusterIdentity) -> Bool {
     // Require the same SSH host, because separate networks often use the same private addresses.
     guard sshHost == other.sshHost else { return false }

@@ -19,7 +19,7 @@ package enum DirectoryPath {
     return key.indices.dropFirst(max(sharedLength, 1)).filter { key[$0] == separator }.map { Data(key[...$0]) }
   }
 
-  /// The entry directly below a prefix that a key belongs to: the key itself, or its directory with the slash.
+  /// The entry directly below `prefix` that contains `key`: the key itself, or a directory with its slash.
   package static func entry(of key: Data, below prefix: Data) -> (name: Data, isDirectory: Bool) {
     // At the top level a leading slash is part of the name: /app/port is in /app/.
     key.withUnsafeBytes { bytes in

@@ -46,6 +46,7 @@ package struct KeyRange: Sendable, Equatable {
     return !other.lexicographicallyPrecedes(key) && (end == Data([0]) || other.lexicographicallyPrecedes(end))
   }
 
+  /// True if this range's `end` sorts before the other's. An end of `\0` sorts after all keys.
   func endsBefore(_ other: KeyRange) -> Bool {
     end != Self.all.end && (other.end == Self.all.end || end.lexicographicallyPrecedes(other.end))
   }

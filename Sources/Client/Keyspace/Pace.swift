@@ -1,7 +1,6 @@
 import EtcdAPI
 
-/// The number of bytes to have in progress at once. It adapts to the link's speed, so that a call takes less than a
-/// second.
+/// The number of bytes to read or write at once. It adapts to the link's speed, so that a call takes under a second.
 struct Pace: Sendable {
   static let bounds = (16 << 10)...(4 << 20)
   private static let targetDuration = Duration.milliseconds(700)

@@ -38,7 +38,7 @@ struct Configuration: Sendable, Equatable {
 
   // MARK: Changing
 
-  /// The configuration after a membership entry.
+  /// Returns the configuration that results from a membership change.
   func applying(_ change: RaftConfChangeV2) throws(MembershipError) -> Configuration {
     var next = self
     if change.leavesJoint {
@@ -87,20 +87,20 @@ struct Configuration: Sendable, Equatable {
   }
 }
 
-/// Why a membership entry can't be applied.
+/// The reason why a membership change can't be applied.
 public enum MembershipError: Error, Sendable, Equatable {
-  /// It would leave no voter.
+  /// The change would leave no voter.
   case noVoters
-  /// It changes a joint configuration, which must end first.
+  /// The change modifies a joint configuration, which must end first.
   case alreadyJoint
-  /// It ends a joint configuration, but there is none.
+  /// The change ends a joint configuration, but there is none.
   case notJoint
-  /// It is damaged, or of an unknown kind.
+  /// The entry is damaged, or the change is of an unknown kind.
   case unreadable
 }
 
 extension RaftConfChangeV2 {
-  /// Whether it ends a joint configuration instead of changing members.
+  /// Whether this change ends a joint configuration instead of changing members.
   var leavesJoint: Bool { transition == .auto && changes.isEmpty }
 
   /// Converts the older message, which changes one member.

@@ -5,7 +5,7 @@
 ///     snapshot    nothing is sent until the snapshot was delivered
 struct Progress: Sendable {
   enum State: Sendable, Equatable {
-    /// - Parameter isPaused: a message was sent; wait for its response or a heartbeat's.
+    /// - Parameter isPaused: whether a probe was sent, and the leader waits for a response to it or to a heartbeat.
     case probe(isPaused: Bool)
     case replicate
     /// - Parameter index: the snapshot's last entry.
@@ -13,7 +13,7 @@ struct Progress: Sendable {
   }
 
   let id: UInt64
-  /// The last entry known to match the leader's log and to be durable there.
+  /// The last entry known to match the leader's log and to be durable on the member.
   private(set) var match: UInt64 = 0
   private(set) var next: UInt64
   private(set) var state = State.probe(isPaused: false)
@@ -21,9 +21,9 @@ struct Progress: Sendable {
   var isLearner = false
   /// Whether the member has sent a message since the last quorum check.
   var isActive = false
-  /// The newest read for which this member has confirmed the leader.
+  /// The number of the newest read for which the member has confirmed the leadership; see ``ReadQueue``.
   var confirmedRead: UInt64 = 0
-  /// The highest commit index sent to the member, capped at the last entry that it had or was sent.
+  /// The highest commit index sent to the member, capped at the last entry that the member had or was sent.
   var sentCommit: UInt64 = 0
   /// Whether to send an empty append even if the window is full, to find out whether messages were lost.
   private var needsProbe = false
@@ -83,10 +83,10 @@ struct Progress: Sendable {
       next = max(next, index + 1)
     }
     switch state {
-    // A repeated index ends probing only if it answers the probe. Members also answer messages of an earlier term, with
-    // index 0, and those responses say nothing about their logs.
+    // An index that isn't new ends probing only if it answers the current probe, which follows entry `next - 1`.
+    // Members also answer messages of an earlier term, with index 0, and those responses say nothing about their logs.
     case .probe where isNew || index == next - 1: becomeReplicate()
-    // Resume only if the leader's log continues what the member now has.
+    // Resume replication only if the leader's log still has the entry after the member's last one.
     case .snapshot where isNew && match + 1 >= firstIndex: becomeReplicate()
     case .probe, .replicate, .snapshot: break
     }
@@ -101,6 +101,7 @@ struct Progress: Sendable {
     switch state {
     case .replicate: becomeProbe()
     case .probe where index == next - 1:
+      // Probe next at the hinted index, but before the rejected index, and not before `match`.
       next = max(min(index, hint + 1), match + 1)
       state = .probe(isPaused: false)
     case .probe, .snapshot: break
@@ -118,7 +119,7 @@ struct Progress: Sendable {
 
   // MARK: State changes
 
-  /// Searches again for the last entry at which the logs match.
+  /// Restarts the search for the last entry at which the logs match.
   mutating func becomeProbe() {
     reset(to: .probe(isPaused: false))
     next = match + 1

@@ -15,7 +15,7 @@ struct Voters: Sendable, Equatable {
   /// `JointVoters` never limits the result.
   func reachedByQuorum(_ index: (UInt64) -> UInt64) -> UInt64 {
     guard !ids.isEmpty else { return .max }
-    // Called for every response. For a few voters, counting is faster than sorting a copy.
+    // Count instead of sorting a copy, which is slower for a few voters. This code runs for every response.
     return ids.reduce(0) { highest, id in
       let candidate = index(id)
       let isNewHighest = candidate > highest && ids.count(where: { index($0) >= candidate }) >= quorum

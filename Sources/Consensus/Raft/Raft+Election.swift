@@ -2,7 +2,7 @@ import Essentials
 import EtcdAPI
 
 extension Raft {
-  /// The context of a vote request if the leader itself asked for the election.
+  /// The context that marks a vote request as part of a leadership transfer, which the leader itself has asked for.
   static let transferContext = Array("CampaignTransfer".utf8)
 
   /// Starts an election without waiting for the timeout.
@@ -73,8 +73,9 @@ extension Raft {
       electionElapsed = 0
       vote = message.from
     }
-    // If this member's log is newer, let it campaign even as a non-voter, because it may be the only one that can win,
-    // and the request shows that the candidate counts it as a voter. This requires that it knows some voters.
+    // If this member's log is newer than the candidate's, it may be the only member that can win. Let it campaign even
+    // if it considers itself a non-voter: the request shows that the candidate counts it as a voter. A member that
+    // knows no voters at all can't campaign.
     mayCampaignAsNonvoter = !isUpToDate && !configuration.voters.isEmpty
   }
 
@@ -91,8 +92,8 @@ extension Raft {
     case .pending: break
     case .lost: becomeFollower(in: term)
     case .won where role == .preCandidate: becomeCandidate(isTransfer: false)
-    // Wait until this member's own vote is on disk. Otherwise it could crash, forget that vote
-    // and win the same term again, with different entries at the same indices.
+    // Wait until this member's own vote is on disk. Otherwise it could crash, forget that vote and win the same term
+    // again, with different entries at the same indices.
     case .won: if pendingOwnVote == nil { becomeLeader() }
     }
   }
@@ -101,10 +102,10 @@ extension Raft {
     reset(term)
     role = .leader
     leader = id
-    // Block membership changes until the whole log is applied, because it may hold one from an earlier leader.
+    // Block membership changes until the whole log is applied, because the log may hold an earlier leader's change.
     pendingConfIndex = log.lastIndex
     acknowledgeOwnEntries()
-    // Append an empty entry, because older entries can be committed only through one of this term (paper, 5.4.2).
+    // Append an empty entry, because committing older entries requires an entry of the current term (paper, 5.4.2).
     append([RaftEntry()])
   }
 }

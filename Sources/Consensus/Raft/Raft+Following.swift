@@ -4,7 +4,7 @@ import EtcdAPI
 extension Raft {
   mutating func handle(append message: RaftMessage) {
     guard message.index >= log.committed else {
-      // Committed entries match; the leader can continue after them.
+      // Committed entries always match the leader's, so tell the leader to continue after them.
       return acknowledge(upTo: log.committed, to: message.from)
     }
     if let lastMatch = log.append(message.entries, after: message.index, term: message.logTerm) {
@@ -48,7 +48,8 @@ extension Raft {
     acknowledge(upTo: log.committed, to: message.from)
   }
 
-  /// Replaces the log by a snapshot unless the log already holds it.
+  /// Replaces the log by a snapshot, unless the log already has the snapshot's last entry, or the snapshot's
+  /// configuration lacks this member.
   private mutating func restore(_ snapshot: RaftSnapshot) {
     let metadata = snapshot.metadata
     guard metadata.index > log.committed else { return }

@@ -4,13 +4,13 @@ import EtcdAPI
 extension Raft {
   /// Applies a membership entry's change. Call ``applied(to:)`` once the state has applied the entry, too.
   ///
-  /// - Returns: the new configuration. It stays as it was if this throws.
+  /// - Returns: the new configuration. If this method throws, the configuration is unchanged.
   public mutating func apply(_ change: RaftConfChangeV2) throws(MembershipError) -> RaftConfState {
     configuration = try configuration.applying(change)
     isApplyingMembershipChange = true
     updateProgress()
     if role == .leader {
-      // Fewer voters may turn what is already replicated into a majority.
+      // With fewer voters, the responses received so far may already form a majority.
       advanceCommit()
       answerConfirmedReads()
     }
@@ -31,6 +31,6 @@ extension Raft {
     }
   }
 
-  /// Discards log entries up to an applied one. A member that still needs them gets a snapshot.
+  /// Discards the log up to `index`, which must be applied. A member that still needs those entries gets a snapshot.
   public mutating func compact(to index: UInt64) { log.compact(to: index) }
 }

@@ -12,7 +12,7 @@ public enum ProposalError: Error, Sendable, Equatable {
   case removed
   /// Another membership change is not yet applied.
   case membershipChanging
-  /// A membership change that could not be applied.
+  /// The membership change is invalid for the current configuration.
   case impossibleChange(MembershipError)
 }
 
@@ -64,7 +64,8 @@ extension Raft {
     guard transferee == 0 else { throw .transferring }
     try checkMembershipChange(in: entries)
     let byteCount = entries.reduce(0) { $0 + $1.data.count }
-    // Accept any size if nothing else is uncommitted, or a large entry could never be proposed.
+    // Exempt proposals without data from the limit. Also accept any size if nothing else is uncommitted, because an
+    // entry above the limit could otherwise never be proposed.
     guard uncommittedByteCount == 0 || byteCount == 0 || uncommittedByteCount + byteCount <= settings.uncommittedBytes
     else { throw .tooMuchUncommitted }
     let first = log.lastIndex + 1
@@ -81,7 +82,7 @@ extension Raft {
     do throws(ProposalError) {
       try propose(message.entries)
     } catch {
-      // Retry without the membership changes, so that refusing one doesn't drop the message's normal entries.
+      // If the message mixes normal entries with membership changes, which may be the cause, retry the normal ones.
       let normalEntries = message.entries.filter { $0.type == .entryNormal }
       if !normalEntries.isEmpty, normalEntries.count < message.entries.count { _ = try? propose(normalEntries) }
     }

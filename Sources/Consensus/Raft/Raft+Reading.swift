@@ -60,7 +60,7 @@ struct ReadQueue: Sendable {
 
 extension Raft {
   /// Asks for the index that the state must have applied to answer a linearizable read. The answer comes in
-  /// ``Ready/reads``; it never comes if the leader fails first.
+  /// ``Ready/reads``. If the leader fails first, no answer comes.
   public mutating func read(_ context: ReadContext) throws(ProposalError) {
     precondition(!context.isEmpty)
     if role == .leader { return handle(read: context, from: id) }

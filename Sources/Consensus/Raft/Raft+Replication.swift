@@ -15,7 +15,7 @@ extension Raft {
     }
   }
 
-  /// Sends the next entries, or a snapshot when the log no longer holds them.
+  /// Sends the next entries to the member at `progress[position]`, or a snapshot if the log no longer holds them.
   /// - Returns: whether something was sent.
   private mutating func sendNext(to position: Int) -> Bool {
     let commit = log.committed
@@ -96,7 +96,7 @@ extension Raft {
     answerConfirmedReads()
   }
 
-  /// Counts the leader's own entries as far as they are durable.
+  /// Counts the leader's own durable entries towards the quorum, as if a follower had acknowledged them.
   mutating func acknowledgeOwnEntries() {
     guard let position = position(of: id) else { return }
     if progress[position].acknowledged(upTo: log.persisted, firstIndex: log.firstIndex) { advanceCommit() }
@@ -104,7 +104,7 @@ extension Raft {
 
   // MARK: Committing
 
-  /// Commits what a quorum has if it ends in an entry of the current term (paper, 5.4.2).
+  /// Commits up to the highest index that a quorum has, if that entry is of the current term (paper, 5.4.2).
   mutating func advanceCommit() {
     let index = configuration.voters.reachedByQuorum { match(of: $0) ?? 0 }
     guard index > log.committed, log.term(at: index) == term else { return }
@@ -116,7 +116,7 @@ extension Raft {
     handleEarlyReads()
   }
 
-  /// Whether this leader has committed an entry of its own term. Before that it doesn't know all that is committed.
+  /// Whether this leader has committed an entry of its own term. Until then, its commit index may be outdated.
   var hasCommittedInTerm: Bool { log.term(at: log.committed) == term }
 
   // MARK: Reports from the transport

@@ -62,7 +62,7 @@ public struct MemberProgress: Sendable, Equatable {
   }
 
   public var id: UInt64
-  /// The last entry known to match the leader's log and to be durable there.
+  /// The last entry known to match the leader's log and to be durable on the member.
   public var match: UInt64
   public var next: UInt64
   public var state: State

@@ -22,7 +22,7 @@ extension Raft {
     case .msgSnap: if followSender(of: message) { handle(snapshot: message) }
     case .msgHeartbeat: if followSender(of: message) { handle(heartbeat: message) }
     case .msgTimeoutNow:
-      // No pre-vote: the leader knows that this member is up to date.
+      // Campaign without a pre-vote, because the leader knows that this member is up to date.
       if role == .follower, isPromotable { campaign(isTransfer: true) }
 
     case .msgAppResp: if role == .leader { handle(appendResponse: message) }
@@ -35,7 +35,7 @@ extension Raft {
     }
   }
 
-  /// Handles the later term of a message.
+  /// Handles a message whose term is later than this member's, usually by becoming a follower in that term.
   /// - Returns: whether to process the message.
   private mutating func adoptTerm(for message: RaftMessage) -> Bool {
     switch message.type {
@@ -55,7 +55,7 @@ extension Raft {
     return true
   }
 
-  /// Answers a message of an earlier term if its sender wouldn't learn of the current term otherwise.
+  /// Rejects a message of an earlier term. Responds only if the sender wouldn't learn of the current term otherwise.
   private mutating func rejectStaleTerm(_ message: RaftMessage) {
     switch message.type {
     case .msgApp, .msgHeartbeat:

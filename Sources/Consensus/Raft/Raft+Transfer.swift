@@ -6,7 +6,7 @@ extension Raft {
   /// ID cancels it. A follower forwards the request.
   public mutating func transferLeadership(to member: UInt64) {
     guard role == .leader else {
-      // etcd expects the future leader as the sender.
+      // Put the future leader's ID into the `from` field, where etcd expects it.
       if leader != 0 { send(.msgTransferLeader, to: leader) { $0.from = member } }
       return
     }
@@ -18,7 +18,7 @@ extension Raft {
     transferee = member
     electionElapsed = 0
     sendTimeoutNowIfCaughtUp()
-    // Don't wait for a heartbeat to find the missing entries: the transfer must end within an election timeout.
+    // Probe for missing entries before the next heartbeat, because the transfer must end within an election timeout.
     if let position = position(of: member) { progress[position].allowProbe() }
   }
 

@@ -55,8 +55,7 @@ import EtcdAPI
 ///   other member may not know of the removal yet, and couldn't win an election alone.
 /// - Of two pre-candidates with equal logs the higher ID wins (`winsTie`). Otherwise each could vote for itself, and
 ///   neither win.
-/// - A configuration change that could not be applied is refused when it is proposed. Once it is committed that is too
-///   late.
+/// - An invalid configuration change is refused when it is proposed. After the commit, a refusal would be too late.
 public struct Raft: Sendable {
   public enum Role: Sendable, Equatable {
     case follower
@@ -89,8 +88,8 @@ public struct Raft: Sendable {
   var votes: [UInt64: Bool] = [:]
   /// Set until this member's vote for itself is durable; only then does it count.
   var pendingOwnVote: OwnVote?
-  /// Whether a candidate with an older log has asked for this member's vote. It may then have to campaign, though its
-  /// own configuration doesn't list it as a voter.
+  /// Whether this member may campaign although its own configuration doesn't list it as a voter. Set when a candidate
+  /// with an older log asks for its vote.
   var mayCampaignAsNonvoter = false
   /// Whether the leader asked this member to take over while it was still applying a membership change.
   var hasDeferredTransfer = false
@@ -101,7 +100,7 @@ public struct Raft: Sendable {
   var electionTimeout = 0
   var generator: SplitMix64
 
-  /// The last membership entry proposed. No other may be proposed before it is applied.
+  /// The index of the last membership entry proposed. No other change may be proposed until that entry is applied.
   var pendingConfIndex: UInt64 = 0
   /// The member that leadership is being transferred to; 0 for none.
   public internal(set) var transferee: UInt64 = 0
@@ -112,11 +111,11 @@ public struct Raft: Sendable {
   var outgoing = Outgoing()
 
   /// - Parameters:
-  ///   - hardState: the last one written.
-  ///   - snapshot: the last entry that the log no longer holds, its term, and the members as of `applied`. Empty for a
-  ///     member that joins an existing cluster: it can't campaign before it has applied its own addition.
+  ///   - hardState: the hard state that was last written to disk.
+  ///   - snapshot: the index and term of the last compacted entry, and the members as of `applied`. Empty for a member
+  ///     that joins an existing cluster, which can't campaign before it has applied its own addition.
   ///   - entries: the log after that snapshot, all of it on disk.
-  ///   - applied: the last entry in the state; the snapshot's if nil. Committed entries after it are handed out again.
+  ///   - applied: the last entry applied; nil for the snapshot's index. Later committed entries are handed out again.
   public init(
     id: UInt64, settings: Settings = Settings(), hardState: RaftHardState = RaftHardState(),
     snapshot: RaftSnapshotMetadata = RaftSnapshotMetadata(), entries: [RaftEntry] = [], applied: UInt64? = nil,
@@ -143,7 +142,8 @@ public struct Raft: Sendable {
 
   // MARK: Roles
 
-  /// Whether this member may campaign. It can't while it installs a snapshot, since its log is incomplete.
+  /// Whether this member may campaign. It must be a voter or have `mayCampaignAsNonvoter` set, must not be installing a
+  /// snapshot, which leaves its log incomplete, and must not have lost entries.
   var isPromotable: Bool {
     (configuration.voters.contains(id) || mayCampaignAsNonvoter) && outgoing.snapshot == nil && lostIndex == nil
   }

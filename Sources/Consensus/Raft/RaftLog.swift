@@ -7,12 +7,13 @@ import EtcdAPI
 ///                     applied <= committed
 ///                                    persisted <= writing <= last
 ///
-/// After `persisted` the disk may hold anything; the entries up to `writing` are being written.
+/// The entries up to `persisted` are durable, and those up to `writing` are being written. The disk's content after
+/// `persisted` is undefined.
 struct RaftLog: Sendable {
   /// The last entry that was compacted, and its term; both 0 if there is none.
   private(set) var snapshotIndex: UInt64
   private(set) var snapshotTerm: UInt64
-  /// The entries, after `clearedCount` empty ones left by compaction. Removing those each time is too slow.
+  /// The entries. The first `clearedCount` are emptied by compaction, and removed in bulk later to limit copying.
   private var entries: [RaftEntry] = []
   private var clearedCount = 0
 
@@ -25,7 +26,7 @@ struct RaftLog: Sendable {
   /// Writes in progress, oldest first.
   private var writes: [Write] = []
 
-  /// The last entry that a write makes durable, unless that entry is truncated meanwhile.
+  /// A write in progress. `last` is the last entry that it makes durable, and is lowered if the log is truncated.
   private struct Write: Sendable {
     var ticket: UInt64
     var last: UInt64
@@ -81,7 +82,7 @@ struct RaftLog: Sendable {
     return entries[start..<end]
   }
 
-  /// Whether a log with this end is at least as up-to-date as this one (paper, 5.4.1).
+  /// Whether a log that ends at the given index and term is at least as up-to-date as this log (paper, 5.4.1).
   func isUpToDate(lastIndex: UInt64, lastTerm: UInt64) -> Bool {
     (lastTerm, lastIndex) >= (self.lastTerm, self.lastIndex)
   }
@@ -182,7 +183,7 @@ struct RaftLog: Sendable {
 
   // MARK: Snapshots
 
-  /// Discards the entries up to an applied one.
+  /// Discards the entries up to `index`, which must have been applied.
   mutating func compact(to index: UInt64) {
     guard index > snapshotIndex else { return }
     precondition(index <= applied)
@@ -213,6 +214,6 @@ struct RaftLog: Sendable {
 }
 
 extension RaftEntry {
-  /// The entry's share of the size limits: its data and a little for its frame.
+  /// The size that counts towards byte limits: the entry's data, plus an estimate for its other fields.
   var size: Int { data.count + 16 }
 }

@@ -5,9 +5,9 @@ import EtcdAPI
 ///     install snapshot, send messages | write snapshot, entries, hardState | send messagesAfterWrite | apply | answer
 ///                                      `---- then persisted(ticket) ----'                             `- applied(to:)
 ///
-/// The driver may take further events while a write is in progress, as long as writes become durable in the order of
-/// their tickets. `messagesAfterWrite` keep that order too: without a write of their own, they wait for the writes
-/// before them.
+/// The driver may handle further events while a write is in progress, as long as writes become durable in the order of
+/// their tickets (sequence numbers). `messagesAfterWrite` keep that order too: if a `Ready` has no write of its own,
+/// they must still wait for all earlier writes.
 public struct Ready: Sendable {
   /// A snapshot that replaces the state and the log.
   public var snapshot: RaftSnapshot?
@@ -42,7 +42,7 @@ struct Outgoing: Sendable {
 }
 
 extension Raft {
-  /// The hard state after the next write.
+  /// The hard state for the next write. Its commit index never decreases, even if ``commitsAlone`` has put it ahead.
   private var hardState: RaftHardState {
     var state = RaftHardState()
     state.term = term

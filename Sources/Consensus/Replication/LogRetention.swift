@@ -2,16 +2,16 @@ import EtcdAPI
 
 /// Decides how much of the log stays in memory for slow members. A member that needs older entries gets a snapshot.
 ///
-/// The applied log is divided into chunks of 5,000 entries or 32 MiB, and a mark is the last index of a chunk. The
-/// newest chunk is always kept. Older chunks are kept while an active member needs them, up to `markLimit`.
+/// The applied log is divided into chunks of 5,000 entries or 32 MiB. The newest chunk is always kept. Older chunks are
+/// kept while an active member needs them, but all of them are dropped once there are more than `chunkLimit` chunks.
 public struct LogRetention: Sendable {
   /// The entries in a chunk. etcd keeps the same number for slow followers.
   public static let entryCount = 5000
   public static let byteCount = 32 << 20
   /// The maximum number of chunks to keep. 20 chunks are 100,000 entries, which etcd keeps between two snapshots.
-  static let markLimit = 20
+  static let chunkLimit = 20
 
-  private var marks: [UInt64] = []
+  private var chunkEnds: [UInt64] = []  // The last index of each complete chunk, oldest first.
   private var entriesInChunk = 0
   private var bytesInChunk = 0
 
@@ -23,11 +23,13 @@ public struct LogRetention: Sendable {
     for entry in new { bytesInChunk += entry.data.count }
     guard entriesInChunk >= Self.entryCount || bytesInChunk >= Self.byteCount, let last = new.last else { return nil }
     (entriesInChunk, bytesInChunk) = (0, 0)
-    marks.append(last.index)
-    var removable = marks.count - 1  // Always keep the newest chunk.
-    if marks.count <= Self.markLimit, let needed { removable = min(removable, marks.prefix { $0 < needed }.count) }
+    chunkEnds.append(last.index)
+    var removable = chunkEnds.count - 1  // Always keep the newest chunk.
+    if chunkEnds.count <= Self.chunkLimit, let needed {
+      removable = min(removable, chunkEnds.prefix { $0 < needed }.count)
+    }
     guard removable > 0 else { return nil }
-    defer { marks.removeFirst(removable) }
-    return marks[removable - 1]
+    defer { chunkEnds.removeFirst(removable) }
+    return chunkEnds[removable - 1]
   }
 }

@@ -10,13 +10,13 @@ import Raft
 struct PendingReads<Reader: Sendable>: Sendable {
   private struct Batch: Sendable {
     var readers: [Reader]
-    var due: Int
+    var due: Int  // The tick at which the readers time out.
   }
 
   private struct Asked: Sendable {
     var context: ReadContext
     var batches: [Batch]
-    var time: Int
+    var time: Int  // The tick at which the read-index request was made.
   }
 
   private var unasked: [Batch] = []

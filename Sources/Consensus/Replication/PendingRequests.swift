@@ -12,7 +12,7 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
     var nextIndex: UInt64
     var term: UInt64
     var requests: ArraySlice<Request>
-    var due: Int
+    var due: Int  // The tick at which the requests time out.
   }
 
   /// In ascending order of index. Batches never overlap.
@@ -20,10 +20,11 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
   /// The index in `placed` of the first unfinished batch.
   private var head = 0
   private var forwarded: [UInt64: Request] = [:]
+  /// The IDs of the forwarded requests, oldest first, with their deadline and the term in which they were forwarded.
   private var forwardedByDue: [(due: Int, term: UInt64, ids: [UInt64])] = []
   private var held: [(entry: RaftEntry, request: Request, due: Int)] = []
 
-  /// The request that waits for an applied entry.
+  /// The result of looking up the request that waits for an applied entry.
   enum Match {
     case none
     case request(Request)
@@ -51,6 +52,7 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
   /// - Returns: earlier requests whose entries these have replaced.
   mutating func place(_ requests: [Request], at place: ProposalPlace, due: Int) -> [Request] {
     var lost: [Request] = []
+    // Going backwards, cut off the earlier batches where they overlap the new indices.
     while placed.count > head, let last = placed.last,
       last.nextIndex + UInt64(last.requests.count) > place.indices.lowerBound
     {

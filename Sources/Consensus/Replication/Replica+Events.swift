@@ -12,7 +12,7 @@ extension Replica {
     do throws(ProposalError) {
       if let place = try raft.propose(entries) {
         let replaced = requests.place(new, at: place, due: due)
-        refuse(replaced, .unknown)  // Not `.lost`: members that still have their entries may yet commit them.
+        refuse(replaced, .unknown)  // Not `.lost`, because other members may still commit the replaced entries.
       } else {
         requests.forward(new, in: raft.term, due: due)
       }
@@ -36,7 +36,7 @@ extension Replica {
     for (entry, request, due) in requests.takeHeld() { propose([entry], for: [request], due: due) }
     guard raft.transferee == 0, !heldPeerProposals.isEmpty else { return }
     for var message in heldPeerProposals {
-      // Raft never forwards a proposal back to its sender. Replace the sender, which may be the new leader.
+      // Make this member the sender. The original sender may now lead, and Raft never forwards a proposal back.
       message.from = raft.id
       raft.step(message)
     }
@@ -97,7 +97,7 @@ extension Replica {
     if raft.voters == [raft.id] {
       raft.campaign()
     } else if raft.settings.hasPreVote {
-      // Shorten the first election timeout by suspecting the current leader, which is still 0 (none).
+      // Shorten the first election timeout. `suspectLeader` does that when passed the current leader, still 0 (none).
       raft.suspectLeader(0)
     }
   }

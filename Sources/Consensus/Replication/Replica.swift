@@ -6,7 +6,7 @@ import Raft
 ///     propose, read, receive, tick …  ->  [ Replica ]  ->  next(): install, send, write, apply, answer, refuse
 ///                                                            `- each call reports that the previous effect is done
 ///
-/// A replica does no I/O and doesn't interpret requests, so the server, the fault lab and the simulation all use it.
+/// A replica does no I/O and doesn't interpret requests. Its driver (the server, fault lab or simulation) does both.
 /// `Request` identifies a caller that waits for an entry to be applied, and `Reader` a linearizable read.
 public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Sendable where Request.ID == UInt64 {
   public internal(set) var raft: Raft
@@ -52,7 +52,7 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
 
   private struct Step: Sendable {
     var effect: Effect
-    /// The report to Raft once the effect is carried out.
+    /// What to report to Raft once the driver has carried out the effect.
     var report = Report.nothing
 
     enum Report: Sendable {
@@ -62,7 +62,7 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
     }
   }
 
-  /// - Parameter seed: makes the contexts of this run's reads differ from those of earlier runs.
+  /// - Parameter seed: the start of the numbering of read-index requests, so that they differ from an earlier run's.
   public init(_ raft: Raft, timeouts: Timeouts, seed: UInt64) {
     self.raft = raft
     self.timeouts = timeouts
@@ -164,12 +164,12 @@ public struct Timeouts: Sendable {
 public enum Refusal: Error, Sendable, Equatable {
   /// No leader has been known for some time. The request had no effect.
   case noLeader
-  /// Another leader has replaced its entry. The request had no effect.
+  /// Another leader has replaced the request's entry. The request had no effect.
   case lost
-  /// It timed out. The request may have had an effect, or may still have one.
+  /// The request timed out, or its outcome can't be determined. It may have had an effect, or may still have one.
   case unknown
-  /// It was forwarded to a leader that has since failed, and isn't among the entries which that leader committed. It
-  /// may still reach the next leader by another route.
+  /// The request was forwarded to a leader that has since failed, and isn't among the entries which that leader
+  /// committed. It may still reach the next leader by another route.
   case leaderFailed
   /// Too many bytes are waiting to be committed. The request had no effect.
   case tooMany

@@ -8,7 +8,7 @@ import EtcdServer
 ///     demo/added              1f8b3f7e5fcf86d node-b        the IDs and names from `member add`, one per line
 ///     demo/node-1/member/…    a standard etcd data directory
 ///
-/// The list is written before the first node starts, so that an interrupted bootstrap can be resumed.
+/// The `nodes` file is written before the first node starts, so that an interrupted bootstrap can be resumed.
 struct ClusterDirectory: Sendable {
   let path: String
   let disk: any Disk
@@ -53,7 +53,7 @@ struct ClusterDirectory: Sendable {
     }
   }
 
-  /// Whether the directory belongs to a single node.
+  /// Whether the directory is the data directory of a standalone node, rather than a cluster's directory.
   func holdsSingleNode() throws(EtcdError) -> Bool {
     do throws(DiskError) { return try disk.exists("\(path)/member") } catch {
       throw EtcdError("cannot read the data directory", error)
@@ -67,7 +67,7 @@ struct ClusterDirectory: Sendable {
     return (try? disk.exists(FolderStorage.checkpointPath(directory))) ?? true  // If unsure, assume that it has data.
   }
 
-  /// Removes a member from the list and sets aside its data, because its name may be used again.
+  /// Removes a member from the `nodes` file, and renames its data directory because its name may be used again.
   func remove(_ name: String) throws(EtcdError) {
     try setNames((try names() ?? []).filter { $0 != name })
     do throws(DiskError) {

@@ -20,7 +20,7 @@ final class ClusterRegistry: Sendable {
     /// Why the node has stopped by itself, until it is started again.
     var failure: StorageFailure?
 
-    /// The node, if it is running.
+    /// The node's process, if it is running and not paused.
     var active: NodeProcess? { isPaused ? nil : process }
   }
 
@@ -28,7 +28,7 @@ final class ClusterRegistry: Sendable {
     var slots: [NodeSlot]
     var membership: Membership
     var faults = Faults()
-    /// The numbers of removed nodes, by name. A replacement gets the same port.
+    /// The slot numbers of removed nodes, by name. A replacement reuses the number, and so gets the same port.
     var formerNumbers: [String: Int] = [:]
     fileprivate(set) var timeline = ClusterTimeline()
     fileprivate(set) var quorum: LabQuorum
@@ -60,7 +60,7 @@ final class ClusterRegistry: Sendable {
 
   func read<Result>(_ body: (borrowing State) -> Result) -> Result { state.withLock { body($0) } }
 
-  /// Makes a change, then updates everything that depends on it.
+  /// Changes the state, then updates the quorum, and interrupts the watches at nodes that are cut off from the leader.
   func change<Result: Sendable>(_ body: (inout State) -> Result) -> Result {
     let (result, cutOffNodes) = state.withLock { state in
       let result = body(&state)
@@ -94,7 +94,7 @@ final class ClusterRegistry: Sendable {
   func remove(_ name: String, member id: UInt64?) {
     removal.withLock { _ in
       guard read({ state in state.slots.contains { $0.name == name && $0.memberID == id } }) else { return }
-      // If this fails, the node is started once more next time, and finds out again that it was removed.
+      // Ignore a failure: the node then starts again with the cluster, and finds out again that it was removed.
       try? folder.remove(name)
       change { state in
         state.formerNumbers[name] = state[name]?.number
@@ -144,7 +144,7 @@ final class ClusterRegistry: Sendable {
     change { state in
       for (name, _, raftStatus) in raftStatuses {
         guard raftStatus.role == .leader else {
-          // Resign a candidate only from earlier terms, because it may have won since its status was read.
+          // Record that the node doesn't lead. Exclude a candidate's current term, which it may have won meanwhile.
           state.timeline.resign(name, in: raftStatus.role == .candidate ? raftStatus.term - 1 : raftStatus.term)
           continue
         }

@@ -14,7 +14,7 @@ struct ClusterTimeline: Sendable {
   /// The leader of the latest term that had one; nil if it has stepped down.
   private(set) var leader: String?
   private var leaderTerm: UInt64 = 0
-  private var candidacy: (name: String, term: UInt64) = ("", 0)
+  private var candidacy: (name: String, term: UInt64) = ("", 0)  // The last campaign, so that it is recorded once.
   private var committed: UInt64 = 0
 
   /// Updates the timeline from a Raft message, and returns any new event. Commits are recorded but not returned.
@@ -43,7 +43,7 @@ struct ClusterTimeline: Sendable {
     return event
   }
 
-  /// Registers that a node isn't the leader of a term.
+  /// Clears `leader` if it is this node, unless the node was elected in a later term than `term`.
   mutating func resign(_ name: String, in term: UInt64) {
     if leader == name, term >= leaderTerm { leader = nil }
   }

@@ -10,11 +10,12 @@ final class ClusterWatch: Sendable {
     var isFinished = false
     var isProgressRequested = false
 
-    /// Decides what to do with a response. The answer to a progress request is always delivered, although it looks
-    /// like the periodic notifications that `WatchPosition` filters out.
+    /// Decides what to do with a response. The answer to a progress request is always delivered, although it looks like
+    /// the periodic notifications that `WatchPosition` filters out.
     mutating func received(_ response: WatchResponse) -> WatchPosition.Outcome {
       let outcome = position.received(response)
-      guard isProgressRequested, response.events.isEmpty, !response.created, !response.canceled else { return outcome }
+      let isProgressResponse = response.events.isEmpty && !response.created && !response.canceled
+      guard isProgressRequested, isProgressResponse else { return outcome }
       isProgressRequested = false
       return .deliver(response)
     }

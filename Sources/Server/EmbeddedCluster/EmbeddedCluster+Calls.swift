@@ -13,7 +13,7 @@ extension EmbeddedCluster {
   ///
   ///     quorum, leader     returns the leader's response
   ///     quorum, no leader  waits for an election
-  ///     no quorum          fails at once, with a remedy
+  ///     no quorum          fails at once, with an error that says how to restore the quorum
   func callLeader<Response: Sendable>(
     _ method: EtcdMethod, _ begin: CallStart<Response>
   ) async throws(EtcdError) -> Response {
@@ -28,7 +28,7 @@ extension EmbeddedCluster {
           process.submit(asSoleMember: isSoleMember) { begin($0, complete) }
         }
       } catch {
-        // A node returns these errors only for requests without effect.
+        // Treat these errors like an unsent request, because a node returns them only if the request had no effect.
         let isUnsent = error.is(.noLeader, .leaderChanged)
         let decision = method.retryPolicy.decide(
           code: error.code, message: error.message, isUnsent: isUnsent, hasUser: false, hasRenewedToken: false,
@@ -61,9 +61,7 @@ extension EmbeddedCluster {
   }
 
   /// Makes a call that any node can answer without the others. Prefers the leader.
-  func callAnyNode<Response: Sendable>(
-    _ begin: CallStart<Response>
-  ) async throws(EtcdError) -> Response {
+  func callAnyNode<Response: Sendable>(_ begin: CallStart<Response>) async throws(EtcdError) -> Response {
     let process = try anyRunningNode()
     return try await process.calls.wait(until: runtime.now + timeout) { begin(process.node, $0) }
   }
@@ -125,6 +123,7 @@ extension EmbeddedCluster {
     return error.explained(run: ["lab start \(down)"])
   }
 
+  /// Explains an unavailable node or a timeout by a lost quorum, and warns if the request may still take effect.
   /// - Parameter mayHaveEffect: whether the request may still be applied after it has failed.
   private func explained(_ error: EtcdError, mayHaveEffect: Bool) -> EtcdError {
     guard error.code == .unavailable || error.code == .deadlineExceeded else { return error }

@@ -15,12 +15,12 @@ extension EmbeddedCluster: Etcd {
     let begin: CallStart<Response> = { node, then in function.answer(node, request, .root, then) }
     let isSerializableRead = (request as? RangeRequest)?.serializable ?? false
     if let endpoint {
-      let needsLeader = rpc.method.service == RPCs.range.method.service && !isSerializableRead
-      return try await call(at: endpoint, needsLeader: needsLeader, begin)
+      let isKVCall = rpc.method.service == RPCs.range.method.service
+      return try await call(at: endpoint, needsLeader: isKVCall && !isSerializableRead, begin)
     }
     if isSerializableRead { return try await callAnyNode(begin) }
     if let list = request as? MemberListRequest, !list.linearizable || !quorum.isReached {
-      // Without a quorum the list can't change, so any running node's copy is current.
+      // Any running node can answer a non-linearizable request. The same holds without a quorum: the list can't change.
       return try await callAnyNode { $0.memberList(MemberListRequest(), by: .root, then: $1) } as! Response
     }
     return try await callLeader(rpc.method, begin)

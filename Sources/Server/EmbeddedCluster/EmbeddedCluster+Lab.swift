@@ -159,8 +159,9 @@ extension EmbeddedCluster: Lab {
     }
     let (members, names) = registry.change { state in
       let usedNumbers = state.slots.map(\.number)
-      var number = (usedNumbers.max() ?? -1) + 1
-      if let former = state.formerNumbers[name], !usedNumbers.contains(former) { number = former }  // Reuse its port.
+      var number = (usedNumbers.max() ?? -1) + 1  // The slot number determines the node's port.
+      // A node that replaces a removed node of the same name gets that node's number, if it is still free.
+      if let former = state.formerNumbers[name], !usedNumbers.contains(former) { number = former }
       let newSlot = ClusterRegistry.NodeSlot(name: name, number: number, memberID: member.id)
       state.slots.insert(newSlot, at: usedNumbers.count { $0 < number })
       return (state.membership.members, state.slots.map(\.name))
@@ -174,7 +175,7 @@ extension EmbeddedCluster: Lab {
     }
   }
 
-  /// Throws if a node has lost its data, because it would then bootstrap a second, separate cluster.
+  /// Throws if one of several members has lost its data, because it would bootstrap a second, separate cluster.
   private func checkHasData(_ name: String) throws(EtcdError) {
     let hasOthers = registry.read { $0.slots.count > 1 || $0.membership.members.count > 1 }
     guard hasOthers, try !folder.holdsData(of: name) else { return }

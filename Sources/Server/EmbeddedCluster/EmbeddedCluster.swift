@@ -9,21 +9,20 @@ import Synchronization
 ///     shell --put-----------> node-2, which leads ==> node-1 … node-5
 ///           --lab partition ------------------------^
 ///
-/// The nodes share one disk and have a directory each. The disk is real, or in memory for as long as this object
-/// exists.
+/// The nodes share one disk and have a directory each. The disk is real, or simulated in this object's memory.
 public final class EmbeddedCluster: Sendable {
   public struct Configuration: Sendable {
     /// The number of nodes in a new cluster, named `node-1` and so on. An existing cluster keeps its nodes.
     public var nodeCount: Int
-    /// The members of a new cluster, in place of those numbered nodes.
+    /// The members of a new cluster. If set, they replace the numbered nodes of `nodeCount`.
     public var initialMembers: [InitialMember]?
     /// The cluster's directory, or nil for a cluster in memory.
     public var folder: String?
     /// The settings that all nodes share.
     public var node = NodeConfiguration()
-    /// Fills the data directory of each node of a new cluster, if it is not to start empty.
+    /// Fills the data directory of each node of a new cluster from a snapshot; nil to start empty.
     public var restore: Restore?
-    /// The URLs at which a node listens for other clients, by its number from 0.
+    /// Returns the URLs at which a node listens for clients in other processes, given the node's zero-based number.
     public var listenURLs: @Sendable (Int) throws(EtcdError) -> [String] = { _ in [] }
     /// Starts serving a node at its listen URLs. Required if `listenURLs` returns any.
     public var openPorts: @Sendable (EtcdNode, [String]) async throws(EtcdError) -> ClusterPorts = {
@@ -109,7 +108,7 @@ public final class EmbeddedCluster: Sendable {
       await cluster.close()
       throw error
     }
-    // Wait only for a new cluster. An existing cluster may lack quorum, which must not delay the start.
+    // Wait only if the cluster is new. An existing cluster may lack a quorum, which must not delay the start.
     if isNew, !cluster.urls.isEmpty { await cluster.waitUntilURLsArePublished() }
     return cluster
   }
@@ -136,7 +135,7 @@ public final class EmbeddedCluster: Sendable {
     var node = configuration.node.embedded(in: "\(folder.path)/\(name)", clientURLs: urls)
     node.name = name
     node.peerURLs = peerURLs ?? InitialMember(named: name).peerURLs
-    // `embedded` replaces an empty list with the default URL. Undo that: a member without ports must advertise none.
+    // `embedded` keeps the default URL if `urls` is empty. Override it: a member without ports must advertise none.
     node.clientURLs = urls
     node.publishesAttributes = true
     node.bootstrap = bootstrap

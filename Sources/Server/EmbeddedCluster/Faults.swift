@@ -1,7 +1,6 @@
 /// The faults of the network and the disks, by the names of the nodes.
 public struct Faults: Sendable, Equatable {
-  /// Groups that can't reach each other. All nodes that are in none of them form one more group. Empty for no
-  /// partition.
+  /// Groups of nodes that can't reach each other, or empty for no partition. Unlisted nodes form one more group.
   public var partition: [[String]] = []
   /// The added latency of messages on each route.
   public var delays: [LabNetwork.Route: Duration] = [:]
@@ -12,7 +11,7 @@ public struct Faults: Sendable, Equatable {
 
   public init() {}
 
-  /// Whether any message gets through.
+  /// Whether messages can get through a route: both ends are in the same group, and not every message is dropped.
   public func isOpen(_ route: LabNetwork.Route) -> Bool {
     group(of: route.from) == group(of: route.to) && dropRates[route, default: 0] < 1
   }

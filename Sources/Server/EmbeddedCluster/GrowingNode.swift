@@ -55,7 +55,7 @@ public final class GrowingNode: Sendable {
     }
   }
 
-  /// Makes a call, and repeats it for as long as the standalone node refuses it because of ``grow(by:)``.
+  /// Makes a call, and repeats it while the standalone node fails with `stopped` because ``grow(by:)`` is replacing it.
   private func forward<Response>(
     _ call: (any Etcd) async throws(EtcdError) -> Response
   ) async throws(EtcdError) -> Response {

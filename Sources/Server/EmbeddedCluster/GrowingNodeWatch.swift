@@ -3,8 +3,8 @@ import Synchronization
 
 /// A watch on a standalone node that continues on the cluster that replaces the node.
 ///
-/// A closed node delivers all its events before it ends a watch. So the watch continues after the node's last revision,
-/// and not after its own last event, which may have been compacted since.
+/// A closed node delivers all its events before it ends a watch. The watch therefore continues after the node's last
+/// revision. It can't continue after its own last event, because that revision may have been compacted since.
 final class GrowingNodeWatch: Sendable {
   private struct State {
     var source: WatchStream

@@ -2,7 +2,7 @@ import EtcdAPI
 import EtcdServer
 import Synchronization
 
-/// The network between the nodes of one process. It passes on their calls, unless faults prevent it.
+/// The simulated network between the nodes of one process. It delivers their messages, subject to injected ``Faults``.
 ///
 ///     node-1 ==links==> [ cut? lost? late? ] ==> receive(…) node-2
 ///                         |     |      `- waits here, first in first out, until its time has come
@@ -24,7 +24,7 @@ public final class LabNetwork: Sendable {
     var reversed: Route { Route(from: to, to: from) }
   }
 
-  /// The number of messages that wait for a paused node. More are lost.
+  /// The maximum number of packets that wait for a paused node. Further packets are lost.
   static let heldLimit = 1000
 
   struct Host {
@@ -47,7 +47,7 @@ public final class LabNetwork: Sendable {
     /// Keyed by member ID.
     var hosts: [UInt64: Host] = [:]
     var faults = Faults()
-    /// Delayed packets, in the order of sending. The first has a timer.
+    /// The delayed packets of each route, in the order of sending. A timer is set for the first packet of each route.
     var delayed: [Route: [(due: Duration, packet: Packet)]] = [:]
     /// The time at which each pair of members became connected.
     var connectedSince: [Pair: Duration] = [:]

@@ -10,8 +10,8 @@ final class NodeProcess: Sendable {
   /// Watches that wait for events at this node.
   let watches: PendingCalls
   private let name: String
-  private let runtime: ProcessRuntime
-  private let hostRuntime: any NodeRuntime
+  private let runtime: ProcessRuntime  // The node's own threads and timers, which pause and end with it.
+  private let hostRuntime: any NodeRuntime  // The cluster's threads and timers, which keep running.
   private let disk: ProcessDisk
   private let isInMemory: Bool
   private let network: LabNetwork
@@ -55,7 +55,7 @@ final class NodeProcess: Sendable {
   /// The URLs for clients in other processes.
   var urls: [String] { ports?.urls ?? [] }
 
-  /// Passes a request to the node. For speed, a single in-memory member commits on the caller's thread.
+  /// Passes a request to the node. For speed, a sole in-memory member without a disk delay commits on this thread.
   func submit(asSoleMember isSoleMember: Bool, _ request: (EtcdNode) -> Void) {
     guard isSoleMember, isInMemory, network.faults.syncDelays[name] == nil else { return request(node) }
     runtime.committingOnCallersThread { request(node) }

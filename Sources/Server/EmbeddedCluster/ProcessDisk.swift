@@ -73,7 +73,7 @@ final class ProcessDisk: Disk {
   }
 }
 
-/// A file that is never closed during a call, because its descriptor could be reused by another file at once.
+/// A file of a ``ProcessDisk``. Closing waits for a call in progress, because another file could reuse the descriptor.
 final class ProcessFile: DiskFile {
   struct Reference: Sendable { weak var file: ProcessFile? }
 

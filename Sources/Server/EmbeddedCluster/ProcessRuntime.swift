@@ -11,15 +11,15 @@ import Synchronization
 final class ProcessRuntime: NodeRuntime {
   private enum RunState {
     case running
-    case paused([@Sendable () -> Void])
+    case paused([@Sendable () -> Void])  // With the closures to call on resume.
     case ended
   }
 
-  /// What a caller of ``committingOnCallersThread(_:)`` is doing. Only one caller at a time can commit.
+  /// The progress of the thread that is in ``committingOnCallersThread(_:)``. Only one thread at a time can commit.
   private enum CallerState {
     case none
-    case collecting  // It is submitting a request, and will take the commit that this schedules.
-    case hasWork(@Sendable () -> Void)  // It has taken a commit, but hasn't started it yet.
+    case collecting  // The thread is submitting a request, and will take the commit that the request schedules.
+    case hasWork(@Sendable () -> Void)  // The thread has taken a commit, but hasn't started it yet.
     case committing
   }
 
@@ -40,7 +40,7 @@ final class ProcessRuntime: NodeRuntime {
     runtime.run(on: lane) { [self] in runOrHold(work, on: lane) }
   }
 
-  /// True while a commit borrows a caller's thread, which it must give back instead of starting another batch.
+  /// True while a commit runs on a caller's thread. The commit must then return instead of starting another batch.
   var commitMustYield: Bool { callerState.withLock { if case .committing = $0 { true } else { false } } }
 
   /// Submits a request, and runs the resulting commit on the current thread, which saves two thread switches.

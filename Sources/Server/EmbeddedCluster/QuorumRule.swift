@@ -13,7 +13,7 @@ extension LabQuorum {
   init(voterCount: Int, up: [String], leader: String?, faults: Faults) {
     func votersReached(_ name: String) -> Int { up.count { $0 == name || faults.areConnected(name, $0) } }
     self.init(voterCount: voterCount, reachableCount: up.map(votersReached).max() ?? 0)
-    // A single voter needs no others.
+    // A sole voter counts as the leader whenever it is running, because it needs no other votes.
     let leader = voterCount == 1 ? up.first : leader
     guard let leader, up.contains(leader), votersReached(leader) >= neededCount else { return }
     self.leader = leader

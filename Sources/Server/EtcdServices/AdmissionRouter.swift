@@ -11,8 +11,8 @@ import NIOCore
 ///     everything else              refused         decided by the service
 ///
 /// Calls with `hasleader: true` (Go's `clientv3.WithRequireLeader`, which Kubernetes uses for watches) are refused
-/// while no leader is known, and their streams end if that lasts. Otherwise they would wait for events at a member that
-/// gets none.
+/// while no leader is known, and their open streams end if the member stays without a leader. Otherwise a watch would
+/// wait for events at a member that receives none.
 public final class AdmissionRouter: CallRouter {
   private let calls: any CallRouter
   private let node: EtcdNode
@@ -42,7 +42,7 @@ public final class AdmissionRouter: CallRouter {
     return isRangeAtLearner ? LearnerRangeCall(call, receiver) : receiver
   }
 
-  /// Holds the client's messages until this member can identify the client.
+  /// Holds back the client's messages until this member has applied the login that created the token.
   private func awaitLogin(of token: String, for call: ServerCall) {
     let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
     call.isReceiving = false

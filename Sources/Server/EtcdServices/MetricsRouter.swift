@@ -15,7 +15,7 @@ public final class MetricsRouter: CallRouter {
   private let methods: [String: MethodMetrics]
   private let measuresTime: Bool
   private let requests: MetricFamily<Counter>
-  /// For clients that don't send their version.
+  /// The counters in `requests` for clients that send no valid API version.
   private let unknownUnary: Counter
   private let unknownStreams: Counter
 

@@ -13,7 +13,7 @@ import Synchronization
 ///                           commit thread         write, sync, apply
 ///
 /// An event loop that waits for the disk can't accept connections, so the commit thread takes over if the disk is slow.
-/// The commit thread also applies every long write.
+/// A write that takes long to apply also goes to the commit thread.
 public final class ServerRuntime: NodeRuntime {
   private let threads: any NodeRuntime
   private let connections: OpenConnections
@@ -24,8 +24,8 @@ public final class ServerRuntime: NodeRuntime {
   private static let slowCommitThreshold = Duration.milliseconds(10)
   private static let slowPeriod = Duration.seconds(10)
 
-  /// A dedicated thread, because a dispatch queue moves between threads. malloc keeps a heap per thread, and each of
-  /// those heaps would grow to the size of the uncompacted history.
+  /// The thread that commits writes. A dispatch queue would move between threads. malloc keeps a heap per thread, and
+  /// each of those heaps would grow to the size of the uncompacted history.
   private static let commitThread = try? ThreadPool.reserveThread()
 
   public init(_ connections: OpenConnections, on threads: any NodeRuntime = SystemRuntime()) {

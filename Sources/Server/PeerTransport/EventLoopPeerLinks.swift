@@ -14,7 +14,7 @@ final class EventLoopPeerLinks: PeerLinks {
     connections = .makeEmptyBox(valueType: PeerConnections.self, eventLoop: loop)
   }
 
-  /// Starts using the connections, and shares them with the peer ports until they close. Call it on the event loop.
+  /// Starts using `opened`, and stores it in `sharedBox` for the peer ports until it closes. Call it on the event loop.
   func begin(_ opened: PeerConnections, at sharedBox: NIOLoopBoundBox<PeerConnections?>) {
     connections.value = opened
     sharedBox.value = opened

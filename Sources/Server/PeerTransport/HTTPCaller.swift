@@ -36,8 +36,8 @@ final class HTTPCaller {
     let timer: Scheduled<Void>
   }
 
-  /// The requests to one URL. A follower forwards every lease renewal to the leader, so without a limit its clients
-  /// could make it use up its file descriptors.
+  /// The requests to one URL, of which at most `maxRunning` run at once. A follower forwards every lease renewal to the
+  /// leader, so without this limit, clients could use up the follower's file descriptors.
   private struct Queue {
     var running = 0
     var waiting = CircularBuffer<(request: PeerRequest, pending: PendingCall)>()
@@ -45,10 +45,8 @@ final class HTTPCaller {
 
   let dialer: Dialer
   private let maxRunning: Int
-  /// Keyed by URL.
-  private var queues: [String: Queue] = [:]
-  /// Keyed by URL.
-  private var idle: [String: [Idle]] = [:]
+  private var queues: [String: Queue] = [:]  // Keyed by URL.
+  private var idle: [String: [Idle]] = [:]  // Keyed by URL.
   private var isClosed = false
 
   init(_ dialer: Dialer, maxRunning: Int = ConnectionBudget.process.maxRequestsPerPeer) {
@@ -179,7 +177,8 @@ final class HTTPCaller {
       let reuseConnection = whenReusable.take()
       connection = nil
       if failure == nil { reuseConnection?() }
-      if !isDialing, let release = whenReleased.take() { release() }  // Otherwise `dial` calls this method again.
+      // A request that is still dialing keeps its place among the running ones. `dial` calls this method again later.
+      if !isDialing, let release = whenReleased.take() { release() }
       if let response, failure == nil {
         completion?(.success(response))
       } else {

@@ -142,7 +142,7 @@ final class HTTPConnection: ChannelInboundHandler {
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    // Go closes connections without a TLS shutdown. That is harmless, because HTTP detects a truncated response.
+    // Ignore a missing TLS shutdown after the handshake. Go doesn't send it, and HTTP detects a truncated response.
     let isPastHandshake = whenReady == nil
     if case NIOSSLError.uncleanShutdown = error, isPastHandshake { return }
     fail(PeerFailure(error))

@@ -1,8 +1,8 @@
 import EtcdAPI
 import NIOCore
 
-/// Sends messages to a member that hasn't requested a stream, with one request for each and a few at a time (etcd's
-/// pipeline). Used on its event loop only.
+/// Sends messages to a member that hasn't requested a stream (etcd's pipeline). Each message is a POST request of its
+/// own, and only a few requests run at a time. Used on its event loop only.
 final class MessagePosts {
   private static let maxInFlight = 4
   private static let maxWaiting = 64

@@ -84,6 +84,7 @@ final class OutgoingStream {
   }
 
   private func scheduleHeartbeat() {
+    // Send three keep-alives within the shortest read timeout that the other member can have.
     let interval = TimeAmount.nanoseconds(PeerTimeouts.shortest.nanoseconds / 3)
     heartbeat = exchange.eventLoop.assumeIsolated().scheduleTask(in: interval) { [weak self] in
       self?.heartbeatTimerFired()

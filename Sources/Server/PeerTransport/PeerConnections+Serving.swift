@@ -44,7 +44,7 @@ extension PeerConnections {
     exchange.refuse(412, mismatch.rawValue, headers)
   }
 
-  // MARK: Questions
+  // MARK: Questions (requests outside of Raft, such as lease renewals)
 
   private func answerQuestion(_ request: HTTPRequest, _ exchange: HTTPExchange) {
     let question: PeerQuestion

@@ -10,8 +10,7 @@ final class PeerConnections {
 
   let context: PeerContext
   private var remotes: [UInt64: RemoteMember] = [:]
-  /// Called once.
-  var whenClosed: (() -> Void)?
+  var whenClosed: (() -> Void)?  // Called once.
 
   init(_ context: PeerContext) { self.context = context }
 
@@ -64,7 +63,7 @@ final class PeerConnections {
   /// The peer with this ID, if it is in the node's member list.
   func member(_ id: UInt64) -> RemoteMember? { if let remote = remotes[id], remote.isMember { remote } else { nil } }
 
-  /// Stores the URL of a member that the node may not know yet, so that it can be answered.
+  /// Stores the URLs of a sender that isn't in the node's member list yet, so that the node can reply to it.
   func addUnknownPeer(_ id: UInt64, at urls: String?) {
     guard remotes[id] == nil, id != context.identity.memberID, let urls, !urls.isEmpty,
       remotes.values.count(where: { !$0.isMember }) < Self.maxUnknownPeers

@@ -19,8 +19,7 @@ final class PeerContext {
 
   init(
     _ node: any NetworkNode, identity: PeerIdentity, caller: HTTPCaller, metrics: PeerMetrics,
-    connectedSince: ConnectionTimes, logger: Logger,
-    files: TemporaryFiles, timeouts: PeerTimeouts
+    connectedSince: ConnectionTimes, logger: Logger, files: TemporaryFiles, timeouts: PeerTimeouts
   ) {
     self.node = node
     self.identity = identity

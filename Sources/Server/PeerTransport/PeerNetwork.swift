@@ -136,7 +136,8 @@ private struct PeerRouter: HTTPRouter {
 
   func receivesParts(at target: String) -> Bool { target == "/raft/snapshot" }
 
-  /// Raises the limit for Raft messages from this cluster, whose sender may have a higher `--max-request-bytes`.
+  /// Raises the body limit for Raft messages and snapshots that pass the identity check, because their sender may have
+  /// a higher `--max-request-bytes`. Returns nil for other requests, which keep the limit `maxQuestionSize`.
   func maxBodySize(for request: HTTPRequest) -> Int? {
     guard request.method == "POST", request.path == "/raft" || request.path == "/raft/snapshot",
       (try? connections.value?.context.identity.check(request)) != nil

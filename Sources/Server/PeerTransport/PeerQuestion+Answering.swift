@@ -5,7 +5,7 @@ import EtcdState
 import GRPCWire
 import NIOCore
 
-/// Decodes questions from other members, and encodes the answers like etcd.
+/// Decodes questions (requests outside of Raft) from other members, and encodes the answers like etcd.
 extension PeerQuestion {
   /// The response to an invalid question, as etcd words it.
   struct Refusal: Error {

@@ -120,13 +120,12 @@ private struct VersionsAnswer: Decodable {
 }
 
 extension HTTPCaller {
-  /// Tries a member's URLs in order until it answers. An answer from another cluster counts as a failure; older
-  /// releases send one instead of refusing the question.
+  /// Tries a member's URLs in order until it answers. An answer from another cluster counts as a failure. It can occur
+  /// because older releases answer the members of other clusters instead of refusing them.
   ///
   /// `failures` collects the errors of the URLs tried so far. `then` is called once, by the deadline.
   func ask(
-    _ question: PeerQuestion, as identity: PeerIdentity, at urls: ArraySlice<EtcdURL>,
-    until deadline: NIODeadline,
+    _ question: PeerQuestion, as identity: PeerIdentity, at urls: ArraySlice<EtcdURL>, until deadline: NIODeadline,
     failures: [String] = [], then: @escaping (Result<PeerAnswer, EtcdError>) -> Void
   ) {
     guard let url = urls.first else {

@@ -13,7 +13,7 @@ final class RemoteMember {
   let id: UInt64
   private(set) var urls: URLPicker
   /// Whether this peer is in the node's member list. Only members are asked for streams. Other peers still get
-  /// replies, because this node may need their messages to bring an outdated member list up to date.
+  /// replies, because this node's list may be outdated, and it may need their messages to update the list.
   private(set) var isMember = false
   private let context: PeerContext
   private var outgoing: [StreamKind: OutgoingStream] = [:]
@@ -144,8 +144,7 @@ final class RemoteMember {
     }
   }
 
-  /// Reports that the member's process has ended: all its connections are broken, and none of its URLs accepts new
-  /// ones.
+  /// Tells the node that the member's process has ended, if all streams are broken and all URLs refuse connections.
   private func reportIfLost() {
     guard wasConnected, outgoing.isEmpty, !incoming.contains(where: \.isOpen),
       urls.all.allSatisfy(refusingURLs.contains)
@@ -154,6 +153,7 @@ final class RemoteMember {
     context.node?.reportLost(id)
   }
 
+  /// Handles this peer's response that the local member has been removed from the cluster.
   func handleOwnRemoval() {
     for stream in incoming { stream.stop() }
     context.node?.reportRemoved()
@@ -162,7 +162,8 @@ final class RemoteMember {
   /// A member counts as connected while streams work in both directions.
   private func updateConnectionState() {
     let isConnected = !outgoing.isEmpty && incoming.contains(where: \.isOpen)
-    guard isConnected != (context.connectedSince[id] != nil) else { return }
+    let isRecordedAsConnected = context.connectedSince[id] != nil
+    guard isConnected != isRecordedAsConnected else { return }
     context.connectedSince[id] = isConnected ? .now : nil
     let (localID, peerID) = (hexadecimal(context.identity.memberID), hexadecimal(id))
     context.metrics.activePeers[localID, peerID].set(isConnected ? 1 : 0)

@@ -5,7 +5,8 @@ import SwiftProtobuf
 
 /// Decodes the streams of ``StreamEncoder`` and of etcd, as they arrive.
 ///
-/// An append that continues the previous one is sent in a short form: only its entries and the commit index.
+/// On the append stream, each item begins with a mark: a byte that tells its form. An append that continues the
+/// previous append is sent in a short form, with only its entries and the commit index.
 struct StreamDecoder {
   /// The largest size of a message, as in etcd. Memory is allocated only for bytes that have arrived.
   static let maxMessageSize = 512 << 20

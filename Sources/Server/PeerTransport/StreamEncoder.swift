@@ -19,6 +19,7 @@ enum StreamKind: String, CaseIterable {
 ///
 /// Names in capitals are 8-byte integers, big-endian.
 struct StreamEncoder {
+  /// The first byte of each item on the append stream.
   enum Mark {
     static let keepAlive: UInt8 = 0
     static let entries: UInt8 = 1

@@ -1,6 +1,6 @@
 import EtcdAPI
 
-/// Selects the URL of a member to try: the one that worked last, and the next one if it fails.
+/// Selects which of a member's URLs to try. It keeps to one URL until that fails, then moves on to the next.
 struct URLPicker {
   private(set) var all: [EtcdURL]
   private var picked = 0

@@ -12,8 +12,7 @@ public struct ClientPorts: Sendable {
   private let entrance = ClientEntrance()
   /// The listeners that serve only health checks and metrics.
   private var metricsListeners: [ClientListener] = []
-  /// The URLs that clients connect to, such as `http://127.0.0.1:2379`. Port 0 is replaced by the port that the system
-  /// chose.
+  /// The URLs that clients connect to, such as `http://127.0.0.1:2379`. Port 0 is replaced by the system's choice.
   public private(set) var urls: [String] = []
 
   /// The event loops for clients. One core is left free for the commit thread, on which every write waits.

@@ -52,11 +52,13 @@ public final class EmbeddedPorts: Sendable {
   /// The files that a client needs, by the name of etcdctl's flag.
   public var clientFiles: [String: String] { tls?.clientFiles ?? [:] }
   public var warnings: [String] { settings.warnings + (tls?.warnings ?? []) }
-  public var note: String? { settings.note }
+  public var note: String? { settings.note }  // Tells the user which settings of the config file were skipped.
+  /// Whether the config file has settings that only `etch serve` can apply, such as a data directory or peers.
   public var hasFileOfRealServer: Bool { settings.describesRealServer }
   public var hasFileWithClientURLs: Bool { !settings.listenURLs.isEmpty }
 
-  /// Reports that the initial data is loaded. `/health` and `/readyz` fail until then, if a seed is expected.
+  /// Reports that the seed script has loaded the initial data. If a script is expected, `/health` and `/readyz` fail
+  /// until this call.
   public func seedDidRun() { isSeeding.store(false, ordering: .relaxed) }
 
   public func removeTemporaryFiles() { tls?.removeFiles() }

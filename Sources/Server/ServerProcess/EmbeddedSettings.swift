@@ -18,14 +18,14 @@ struct EmbeddedSettings: Sendable {
 
   init() {}
 
-  /// Skips the settings that only a real server can apply, so that a test can share a project's file.
+  /// Reads a config file, but skips what only `etch serve` can apply, so that tests can use a real server's file.
   init(file path: String, isCluster: Bool) throws(EtcdError) {
     values = try ConfigFileReader.read(fileAt: path) { _, message, details in
       warnings.append("\(message): \(details["key"] ?? "") at \(details["place"] ?? "")")
     }
     server = values.uncheckedSettings
     let nonDefaultFlags = values.flags.filter { !$0.flag.isDefault($0.text) }.map(\.flag)
-    // Without TLS, refuse the flags that verify clients. Skipping them would let a test of certificates pass unchecked.
+    // Without TLS, refuse the flags that verify clients. If they were skipped, a user's test would verify nothing.
     let verificationFlags = ["client-cert-auth", "trusted-ca-file", "client-crl-file"]
     if !usesTLS, let flag = nonDefaultFlags.first(where: { verificationFlags.contains($0.name) }) {
       throw EtcdError(

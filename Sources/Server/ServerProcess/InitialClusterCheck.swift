@@ -16,8 +16,8 @@ struct InitialClusterCheck {
         """)
   }
 
-  /// Whether the flag lists a majority of the members, and no unknown URL. This is accepted because the list that
-  /// `member add` printed is incomplete if a script has added another member since.
+  /// Whether the flag lists a majority of the members, and no unknown URL. A partial list is accepted because the list
+  /// that `member add` printed is incomplete if a script has added another member since.
   private var listsMajority: Bool {
     let urls = Set(listed.joined())
     let listedCount = members.count { urls.isSuperset(of: $0.peerUrls) }

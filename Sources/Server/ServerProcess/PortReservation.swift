@@ -3,8 +3,8 @@ import Platform
 
 /// A free port that the system gives to nobody else for as long as this object exists.
 ///
-/// Its socket is bound but never listens. Linux lets a listener bind the same port, and refuses connections while there
-/// is none, so the port also stays reserved while a node is stopped.
+/// The socket is bound but never listens. Linux lets a listener bind the same port, and refuses connections while
+/// nothing listens, so the port also stays reserved while a node is stopped.
 final class PortReservation: Sendable {
   let port: Int
   private let descriptor: Int32
@@ -44,7 +44,7 @@ final class PortReservation: Sendable {
     try check(address.withSockAddr { bind(descriptor, $0, socklen_t($1)) })
     // Set SO_REUSEADDR only after binding, so that the system never chooses the port of another reservation.
     try check(setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isOn, socklen_t(MemoryLayout<Int32>.size)))
-    // This also works for IPv4, because the port has the same offset in `sockaddr_in` and `sockaddr_in6`.
+    // Read the chosen port. `sockaddr_in6` also works for IPv4, because `sockaddr_in` has the port at the same offset.
     var bound = sockaddr_in6()
     var length = socklen_t(MemoryLayout<sockaddr_in6>.size)
     try withUnsafeMutablePointer(to: &bound) {

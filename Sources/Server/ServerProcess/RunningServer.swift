@@ -58,9 +58,9 @@ struct RunningServer {
     }
   }
 
-  /// Warns if the quota exceeds the usable memory. All data is kept in memory, so the member would abort first.
+  /// Warns if the quota exceeds the usable memory. All data is kept in memory, so the member would run out of it first.
   private static func checkMemory(for node: NodeConfiguration, _ logger: Logger) {
-    // Derive the usable memory from the size limit for a database, which is half of it.
+    // The size limit for a database is half of the usable memory.
     let memory = 2 * SizeLimit.database.bytes
     guard let quota = node.quotaLimit, quota > memory else { return }
     logger.warning(
@@ -105,7 +105,7 @@ struct RunningServer {
   /// Refuses to start a known member with an empty directory: it would have forgotten its votes, and could vote twice
   /// in a term.
   private static func refuseIfStartedBefore(_ member: Member?) throws(EtcdError) {
-    guard let member, !member.clientUrls.isEmpty else { return }  // A member publishes these at its first start.
+    guard let member, !member.clientUrls.isEmpty else { return }  // Client URLs are published at the first start.
     throw EtcdError.refusal(
       "member \(String(member.id, radix: 16)) has already been bootstrapped",
       remedy: """
@@ -145,7 +145,7 @@ struct RunningServer {
       let ports = try await ClientPorts.open(
         settings, for: node, connections: connections, monitor: .debugLog(logger), logger)
       do {
-        // A new member has no data yet that could differ.
+        // Compare the data with that of the peers, unless the member is new and has no data yet.
         if !isNew, settings.checksDataAtStart { try await node.checkAgainstPeers() }
         try node.start()
       } catch {

@@ -32,9 +32,8 @@ public struct ServeCommand: Sendable {
     self.environment = environment
   }
 
-  /// Runs until the node has shut down.
-  ///
-  /// - Returns: the exit status, as in etcd: 2 for an invalid command line, 1 if the server can't start.
+  /// Runs until the node has shut down. Returns the exit status: as in etcd, 2 for an invalid command line and 1 if the
+  /// server can't start.
   public func run() async -> Int32 {
     let help = ServerHelp(command: name == .etcd ? "etcd" : "etch serve")
     if let proxy = arguments.first, ["gateway", "grpc-proxy"].contains(proxy) {
@@ -103,7 +102,7 @@ public struct ServeCommand: Sendable {
       logger.info("received signal; shutting down", metadata: ["signal": "\(signal.name)"])
     }
     let secondSignal = Task {
-      // A second signal ends the process at once. Acknowledged writes are on disk.
+      // A second signal ends the process at once. This is safe, because acknowledged writes are already on disk.
       for await case .signal(let again) in server.termination.reasons { Termination.end(by: again) }
     }
     let isRemoved = if case .removed = reason { true } else { false }
@@ -183,9 +182,7 @@ public struct ServeCommand: Sendable {
     """
   }
 
-  /// Logs why the server can't start or continue.
-  ///
-  /// - Returns: the exit status.
+  /// Logs why the server can't start or continue, and returns the exit status.
   static func report(
     _ error: any Error, _ message: Logger.Message, _ logger: Logger, level: Logger.Level = .warning
   ) -> Int32 {

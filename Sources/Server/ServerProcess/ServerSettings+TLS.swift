@@ -63,7 +63,7 @@ extension ServerSettings {
   private func autoTLSSettings(_ flags: PortSecurity, _ logger: Logger) throws(EtcdError) -> TLSSettings {
     let ports = flags.ports
     let prefix = flags.prefix
-    // Refuse this combination. With auto TLS, etcd silently skips client verification, and so serves everybody.
+    // Refuse auto TLS with client verification. etcd silently skips the verification then, and so serves everybody.
     if flags.requiresCertificate || flags.caFile != nil {
       throw .refusal(
         "--\(prefix)auto-tls can't check client certificates, which --\(prefix)client-cert-auth or "

@@ -24,12 +24,12 @@ struct ServerSettings: Sendable {
   var log = Log()
   var givenDataDirectory: String?
   var listenClientURLs, advertiseClientURLs, listenPeerURLs, advertisePeerURLs: [EtcdURL]
-  /// Further ports for everything but gRPC.
+  /// Additional client URLs that serve everything except gRPC.
   var listenClientHTTPURLs: [EtcdURL] = []
   var listenMetricsURLs: [EtcdURL] = []
   var sharesPorts = false
   var peerReadTimeout = Duration.seconds(5), peerWriteTimeout = Duration.seconds(5)
-  /// `NAME=URL,…`
+  /// The value of `--initial-cluster`, as `NAME=URL,…`.
   var initialCluster = ""
   var initialClusterState = "new", discovery = "", discoveryDomain = ""
   var compactionMode = "periodic", compactionRetention = "0"
@@ -53,7 +53,7 @@ struct ServerSettings: Sendable {
   init(_ values: FlagValues) throws(EtcdError) {
     self = values.uncheckedSettings
     self.values = values
-    // Drop HTTP URLs whose address a client or metrics listener already serves.
+    // Drop HTTP URLs whose address a client or metrics listener already serves. Port 0 picks a free port, so keep it.
     let taken = (listenClientURLs + listenMetricsURLs).map(\.address)
     listenClientHTTPURLs.removeAll { $0.port != 0 && taken.contains($0.address) }
     try checkURLs()
@@ -102,7 +102,7 @@ struct ServerSettings: Sendable {
         throw .refusal(problem, remedy: "listen on an address of this machine, on 0.0.0.0 or on localhost")
       }
     }
-    // A client address may be listed twice, for http and for https, so count it only once.
+    // Refuse duplicate addresses. A client address counts only once, because it may be listed for http and for https.
     let addresses = Set(listenClientURLs.map(\.address)) + listenMetricsURLs.filter { $0.port != 0 }.map(\.address)
     if let twice = addresses.first(where: { address in addresses.count { $0 == address } > 1 }) {
       throw .refusal(

@@ -10,9 +10,7 @@ struct ServiceManager {
     socketPath = path
   }
 
-  /// Sends one message, such as `READY=1` (see sd_notify(3)).
-  ///
-  /// - Returns: the error, if any.
+  /// Sends one message, such as `READY=1` (see sd_notify(3)). Returns the error, if any.
   func notify(_ message: String) -> String? {
     #if canImport(Glibc)
       let descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue), 0)
@@ -29,7 +27,7 @@ struct ServiceManager {
     }
     withUnsafeMutableBytes(of: &address.sun_path) { buffer in
       buffer.copyBytes(from: path)
-      if path[0] == UInt8(ascii: "@") { buffer[0] = 0 }
+      if path[0] == UInt8(ascii: "@") { buffer[0] = 0 }  // An abstract address starts with a zero byte.
     }
     let length = socklen_t(MemoryLayout<sockaddr_un>.offset(of: \.sun_path)! + path.count)
     let sent = withUnsafePointer(to: &address) { pointer in

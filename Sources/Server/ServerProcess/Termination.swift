@@ -1,7 +1,7 @@
 import Platform
 
 /// Reports when the server has to shut down: after SIGTERM or SIGINT, or when its cluster removed the member.
-/// From its creation on, these signals no longer end the process, but arrive in ``reasons``.
+/// Once an instance exists, these signals no longer end the process, but arrive in ``reasons``.
 ///
 /// SIGHUP still ends the process, as with etcd.
 struct Termination: Sendable {
@@ -36,7 +36,6 @@ struct Termination: Sendable {
     }
   }
 
-  /// The cluster has removed this member.
   func memberWasRemoved() { continuation.yield(.removed) }
 
   /// Ends this process by re-raising the signal, so that its parent sees the cause. PID 1 in a container can't be

@@ -34,7 +34,7 @@ extension Command {
         await cluster.perform(request, lendTerminal: { try await loop.lendTerminal(to: $0) }, answer)
       }
       guard let selection = finalState.selection else { return }
-      if session.mode == .prompt {  // Suggest a command for the selection. Without a prompt, just print it.
+      if session.mode == .prompt {  // Suggest a command for the selection. In other modes, print its name.
         let command = finalState.isDirectory(selection) ? "ls" : "get"
         let name = Quoting.name(selection, isKey: !finalState.isDirectory(selection))
         let endOfFlags = selection.first == UInt8(ascii: "-") ? "-- " : ""

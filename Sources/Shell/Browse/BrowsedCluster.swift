@@ -22,6 +22,7 @@ actor BrowsedCluster {
   private let revision: Int64  // 0 for the newest.
   private var listers: [Int: DirectoryLister] = [:]  // By request number, which grows with each new listing.
   private var watch: WatchStream?
+  /// The newest request to sort by measured size or count, and the task that measures the entries for it.
   private var ranking: (number: Int, task: Task<Browser.Reply, any Error>?) = (0, nil)
   private let confirmations = AsyncStream<Bool>.makeStream()
 
@@ -31,7 +32,7 @@ actor BrowsedCluster {
     revision = invocation.viewpoint.revision
   }
 
-  /// - Parameter lendTerminal: gives the terminal to a command that needs it.
+  /// Performs a request, and sends the reply or failure. `lendTerminal` gives the terminal to a command that needs it.
   func perform(
     _ request: Browser.Request, lendTerminal: @Sendable (@Sendable () async throws -> Void) async throws -> Void,
     _ send: @escaping @Sendable (Browser.Answer) -> Void
@@ -141,7 +142,7 @@ actor BrowsedCluster {
       listers[number]
       ?? DirectoryLister(below: prefix, on: etcd, at: revision, isLive: revision == 0)
     let names = try await lister.read()
-    // Drops the listings of directories that the browser has left.
+    // Keep only the most recent listings. The older ones are for directories that the browser has left.
     listers = listers.filter { $0.key > number - Self.maxListers }
     listers[number] = lister
     return .names(names, frontier: lister.frontier, revision: lister.revision)
@@ -155,7 +156,7 @@ actor BrowsedCluster {
     let range = KeyRange(prefix: prefix)
     let stream: WatchStream
     do throws(EtcdError) {
-      // Disable the shell's reports of an outage, because the browser shows one in its own status line.
+      // Disable the shell's outage reports, because the browser shows outages in its own status line.
       stream = try await WatchStream.$observer.withValue(nil) {
         await outcome { [etcd] () async throws(EtcdError) in
           try await etcd.watch(WatchCreateRequest(range, from: start))
@@ -193,7 +194,7 @@ actor BrowsedCluster {
     }
   }
 
-  /// Runs a command, and shows its confirmation question in the browser. If it asks none, it had nothing to change.
+  /// Runs a command, and shows its confirmation question in the browser. If it doesn't ask, it had nothing to change.
   private func runWithConfirmation(
     _ words: [String], _ keys: [Data], _ send: @escaping @Sendable (Browser.Answer) -> Void,
     successMessage: () -> String
@@ -208,7 +209,7 @@ actor BrowsedCluster {
     return .done(wasAsked.load(ordering: .relaxed) ? successMessage() : "nothing to change")
   }
 
-  /// Runs a command as if it were typed, so that the usual guards apply.
+  /// Runs a command as if it were typed, so that the shell's safety checks, such as read-only mode, apply.
   private func run(_ words: [String], _ keys: [Data], _ output: CollectedText) async throws {
     let session = invocation.session
     let typed = words.map { Word($0) } + [Word("--")] + keys.map { Word([UInt8]($0), origin: .quoted) }

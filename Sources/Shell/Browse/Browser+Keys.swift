@@ -147,7 +147,7 @@ extension Browser {
       return
     case .scalar("r"): table = LeaseTable()
     case _ where key.isReturn || key == .right:
-      // Shows the lease's first key in its directory. Both `key` and `/key` are at the top level.
+      // Select the lease's first key in its directory. The top level (an empty prefix) holds both `key` and `/key`.
       guard let first = table.selected.flatMap({ table.facts[$0]?.keys.first }) else { return }
       let slash = first.lastIndex(of: DirectoryPath.separator) ?? 0
       open(slash > 0 ? Data(first[...slash]) : Data(), selecting: first)

@@ -7,8 +7,8 @@ import ShellTerminal
 
 /// Draws the browser.
 ///
-///     place and directory        entries, revision
-///     entries  |  the value of the selected one
+///     cluster and directory      entry count, revision
+///     entries  |  the value of the selected entry
 ///     question, message or filter
 ///     keyboard hints
 extension Browser {
@@ -55,7 +55,7 @@ extension Browser {
       let shown = facts.count > room ? facts.prefix(room - 1) + ["…"] : facts[...]
       bottom = [""] + shown.map { ScreenLine($0.withoutColors.shortened(to: size.columns)) } + bottom
     }
-    // The bottom normally has two lines. Any further lines cover the end of the body.
+    // The bottom normally has two lines: the status and the footer. Any further lines cover the end of the body.
     return [header] + body.dropLast(bottom.count - 2) + bottom.map { $0.fitted(to: size.columns) }
   }
 
@@ -122,7 +122,7 @@ extension Browser {
     let figures = count + " " + Self.rightAligned(bytes, 7) + " "
     let width = listWidth - figures.columnCount
     let neighbours = [row - 1, row + 1].filter(rows.indices.contains).map { shownName(rows[$0]) }
-    let shown = shownName(name).distinguished(from: neighbours, columns: width - 2)
+    let shown = shownName(name).distinguished(from: neighbours, columns: width - 2)  // After `>` and the sign.
     var line = ScreenLine((isSelected ? ">" : " ") + sign + shown, style).fitted(to: width)
     line.add(figures)
     return isSelected ? line.painted(Style.selected) : line
@@ -160,7 +160,7 @@ extension Browser {
     Quoting.name(key).rows(columns: width, atMost: longTextHeight).map { ScreenLine($0, TerminalStyle.key) }
   }
 
-  /// The first keys of a directory.
+  /// The side pane for a directory: its key count, its size and its first keys.
   private func contents(of name: Data) -> [ScreenLine] {
     var lines = title(name, width: sideWidth)
     guard let facts = measuredFacts(of: name) else { return lines }
@@ -262,7 +262,7 @@ extension Browser {
     return (filter.text.isEmpty ? "" : "/\(filter.text)  (Esc shows all)", Style.dim)
   }
 
-  /// The keyboard hints. On a narrow screen some are dropped, but never the last two.
+  /// The keyboard hints. On a narrow screen, hints are dropped from the right, but the last two always stay.
   private var footer: ScreenLine {
     var hints =
       switch mode {
@@ -280,7 +280,6 @@ extension Browser {
     return ScreenLine(hints.joined(separator: "  "))
   }
 
-  /// The help behind `?`.
   private static let keyboardHelp = """
     Up Down PgUp PgDn Home End   move; also k j g G
     Enter, Right                 open the directory, or show the value full width

@@ -4,7 +4,7 @@ import Keyspace
 import ShellFlags
 
 extension Browser {
-  /// Work for ``BrowsedCluster``. Each `number` identifies a listing or ranking, so that stale replies are ignored.
+  /// Work for ``BrowsedCluster``. Each `number` identifies a listing or a sort, so that stale replies are ignored.
   enum Request: Sendable, Hashable {
     /// Reads the next names below a prefix.
     case list(Data, number: Int)
@@ -16,7 +16,7 @@ extension Browser {
     case leases
     case lease(Int64)
     case revision
-    /// Measures every entry below a prefix for sorting. Sorting by name only cancels the current measurement.
+    /// Measures every entry below a prefix for sorting. A request to sort by name only cancels the running measurement.
     case rank(Data, by: ListOrder, number: Int)
     case run(Action)
     /// Answers the running command's confirmation question.
@@ -34,7 +34,7 @@ extension Browser {
   enum Answer: Sendable {
     /// The end of a request.
     case reply(Request, Reply)
-    /// Changes from the watch on the directory with this number.
+    /// Changes from the watch that belongs to the listing `number`.
     case events([Event], number: Int)
     /// The running command asks for confirmation.
     case question(String, facts: [String])
@@ -44,19 +44,19 @@ extension Browser {
     /// The next entries of a directory. All names before `frontier` are now known; it is nil at the end.
     case names([Data], frontier: Data?, revision: Int64)
     case facts(KeyFacts)
-    /// - hasMissedEvents: the watch was given up because there were too many changes.
+    /// The watch has ended. `hasMissedEvents` is true if it was cancelled because there were too many changes.
     case watchEnded(hasMissedEvents: Bool)
-    case historyWentBack
+    case historyWentBack  // The cluster was wiped or restored.
     case past(KeyValue?, isCompacted: Bool)
     case leases([Int64])
     case lease(LeaseFacts)
     case revision(Int64)
-    /// The first entries in their order, and whether there are no others.
+    /// The first entries in the requested order. `isWhole` is true if the directory has no other entries.
     case ranking([EntryUsage], isWhole: Bool)
     case none
     /// A command has succeeded, with this message.
     case done(String)
-    /// - isPermanent: the server has answered, and would give the same answer again.
+    /// The request has failed. `isPermanent` is true if repeating it would give the same error.
     case failed(String, isPermanent: Bool)
   }
 }

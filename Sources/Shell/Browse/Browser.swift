@@ -7,8 +7,8 @@ import ShellTerminal
 
 /// The state of `browse`: the current directory, the details of its visible entries, and the active mode.
 ///
-/// After each input it returns requests for what the screen lacks, and for nothing else. So the cost depends on the
-/// size of the screen, not on that of the store.
+/// After each input, `handle` requests only the data that the screen lacks. The cost therefore depends on the size of
+/// the screen, not on the size of the store.
 struct Browser: ScreenView {
   enum Mode: Sendable, Equatable {
     case list
@@ -28,7 +28,7 @@ struct Browser: ScreenView {
     /// A key was pressed before the question appeared, so the command is cancelled without asking.
     case abandoned
     case writing(thenQuits: Bool)
-    /// The editor has the terminal. Keys that were typed ahead of it are dropped.
+    /// The external editor has the terminal. Keys that were pressed before it opened are ignored.
     case editing
   }
 
@@ -39,35 +39,35 @@ struct Browser: ScreenView {
     var isReadOnly = false
   }
 
-  /// A change that the list shows for a moment.
+  /// A recent change to an entry, which the list highlights for `markDuration`.
   struct Mark: Sendable, Equatable {
     enum Change: Sendable { case added, changed, deleted }
     var change: Change
     var time: Duration
   }
 
+  /// The entries sorted by size or key count. `isWhole` is false if only the largest entries were kept.
   struct Ranking: Sendable {
     var names: [Data]
     var usage: [Data: EntryUsage]
     var isWhole: Bool
   }
 
-  /// How long a change is highlighted.
   static let markDuration = Duration.seconds(3)
-  /// The pause after an error, before the same is requested again.
+  /// How long to stop reading after a transient error, or after a watch has reported too many changes.
   private static let retryPause = Duration.seconds(2)
-  /// The newest revision is requested after this time, which also shows whether the cluster still answers.
+  /// After this long without an answer, the browser requests the newest revision to check that the cluster responds.
   private static let pollInterval = Duration.seconds(3)
-  /// The number of cached details above which those of off-screen entries are dropped, because they contain values.
+  /// The size of `facts` above which the off-screen entries are dropped from it, because facts contain values.
   private static let maxCachedFacts = 500
 
   // MARK: The place
 
   let place: Place
-  /// The revision that is shown; nil for the newest, which is followed.
+  /// The revision that is shown, or nil to follow the newest revision.
   let pastRevision: Int64?
-  let decodes: Bool
-  /// A function, because copying a key in the browser can change the policy.
+  let decodes: Bool  // Whether a key's history compares the values in decoded form.
+  /// Returns the policy that hides secret values. It is a function because copying a key can change the policy.
   var secretPolicy: @Sendable () -> SecretPolicy = { SecretPolicy() }
 
   // MARK: The screen
@@ -82,7 +82,7 @@ struct Browser: ScreenView {
 
   // MARK: The directory
 
-  var level: Level
+  var level: Level  // The listing of the current directory.
   /// A second listing of the entries that start with the filter text, which `level` may not have reached yet.
   var search: Level?
   var filter = TextEntry(text: "")
@@ -93,15 +93,15 @@ struct Browser: ScreenView {
   /// The entries that match the filter.
   private(set) var rows: [Data] = []
   var cursor = ListCursor()
-  /// The entry that the cursor is pinned to as rows appear above it. `selection` is the entry now under the cursor.
+  /// The entry that the cursor follows when rows appear above it. In contrast, `selection` is derived from the cursor.
   var selected: Data?
   /// Set by the End key, until the last entry has been read or another key is pressed.
   var isJumpingToEnd = false
-  var facts: [Data: KeyFacts] = [:]
+  var facts: [Data: KeyFacts] = [:]  // The details of the entries, by name.
   var marks: [Data: Mark] = [:]
   /// The value of the selected key, laid out.
   private(set) var document: Document?
-  /// The key whose value the user has asked to see. Only this key's value is shown even if it may be a secret.
+  /// The key that the user has opened. A value that may be a secret is revealed only for this key.
   var openedKey: Data?
   var scroll = 0
   var leaseOfKey: (id: Int64, facts: LeaseFacts)?
@@ -113,9 +113,9 @@ struct Browser: ScreenView {
   private var inFlight: Set<Request> = []
   /// Requests that the server has refused. They are not repeated.
   private var refused: Set<Request> = []
-  /// Commands that the last key has started.
+  /// The requests that the current input has caused directly, such as running a command or sorting.
   private var queuedRequests: [Request] = []
-  /// The revision of a change that arrived while the facts about its entry were being read.
+  /// By entry name, the revision of a change that arrived while the entry's facts were being read.
   private var changedDuringRead: [Data: Int64] = [:]
   private var lastAnswerTime = Duration.zero
   private var pauseEnd = Duration.zero
@@ -165,7 +165,7 @@ struct Browser: ScreenView {
     queuedRequests.append(.answer(isYes: isYes))
   }
 
-  /// Sorts the entries as they are now. The order stays while they change.
+  /// Sorts the entries by their current sizes or counts, or by name. Later changes to the keys don't reorder them.
   mutating func sort(by order: ListOrder) {
     let staysSortedByName = order == .name && self.order == .name
     if !staysSortedByName {  // Start a measurement, or cancel the running one.
@@ -217,7 +217,7 @@ struct Browser: ScreenView {
   var parent: Data? {
     guard !level.prefix.isEmpty else { return nil }
     let path = level.prefix.dropLast()
-    // Use the empty prefix for the top level instead of `/`, because it also contains keys without a leading slash.
+    // The top level is the empty prefix instead of `/`, so that it includes the keys without a leading slash.
     guard let slash = path.lastIndex(of: DirectoryPath.separator), slash > path.startIndex else { return Data() }
     return Data(path[...slash])
   }
@@ -225,7 +225,7 @@ struct Browser: ScreenView {
   mutating func setFilter(_ text: TextEntry) {
     filter = text
     lastListingNumber += 1
-    // Search by prefix unless `level` has all matches. It lacks unread names, and those in deeper directories.
+    // Start a prefix search if `level` may lack matches: it is incomplete, or the filter reaches into a subdirectory.
     let isCovered = level.isComplete && !text.text.contains("/")
     search =
       text.text.isEmpty || isCovered ? nil : Level(below: level.prefix + text.text.utf8, number: lastListingNumber)
@@ -290,10 +290,11 @@ struct Browser: ScreenView {
   private func neededRequests() -> [Request] {
     if time < pauseEnd { return [] }
     var requests: [Request] = []
-    let rowsNeeded = cursor.top + 2 * bodyHeight
-    // With a filter, count only the matches, so that reading continues until they fill the screen.
+    let rowsNeeded = cursor.top + 2 * bodyHeight  // Read one screen ahead.
+    // With a filter, count only the matches, so that reading continues until they fill the screen. While `level` has
+    // read nothing, as after a refresh, the rows don't count, so that the listing always starts.
     let known = (filter.text.isEmpty || level.knownCount == 0) ? level.knownCount : rows.count
-    // A ranking has its own names, but the watch still needs the revision of the listing's first read.
+    // A ranking replaces the listing's names. The first read is still needed, because the watch starts at its revision.
     let needsListing = ranking == nil || level.revision == nil
     if !level.isComplete, needsListing, known < rowsNeeded || isJumpingToEnd {
       requests.append(.list(level.prefix, number: level.number))
@@ -342,7 +343,7 @@ struct Browser: ScreenView {
     if case .run = request { return endCommand(with: reply) }
     if case .failed(let text, let isPermanent) = reply {
       if case .rank(_, _, let number) = request {
-        if number == rankingNumber {
+        if number == rankingNumber {  // The current measurement has failed, so fall back to sorting by name.
           order = .name
           message = text
         }
@@ -376,9 +377,8 @@ struct Browser: ScreenView {
       newestRevision = max(newestRevision, revision)
       if number == level.number {
         level.add(names, upTo: frontier, at: revision)
-        if let initialKey, level.isComplete, level.names.isEmpty, let parent {
-          open(parent, selecting: initialKey)
-        }
+        // If the argument of `browse` turns out not to be a directory, select it as a key in the parent directory.
+        if let initialKey, level.isComplete, level.names.isEmpty, let parent { open(parent, selecting: initialKey) }
         if level.isComplete || !level.names.isEmpty { initialKey = nil }
       } else if number == search?.number {
         search!.add(names, upTo: frontier, at: revision)
@@ -422,7 +422,7 @@ struct Browser: ScreenView {
         if isCompacted { past.endAtCompaction() } else { past.add(kv) }
         mode = .past(past)
       }
-    case (.rank(_, _, rankingNumber), .ranking(let entries, let isWhole)):
+    case (.rank(_, _, let number), .ranking(let entries, let isWhole)) where number == rankingNumber:
       let usage = Dictionary(uniqueKeysWithValues: entries.map { ($0.name, $0) })
       ranking = Ranking(names: entries.map(\.name), usage: usage, isWhole: isWhole)
     default: break

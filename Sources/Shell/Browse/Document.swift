@@ -2,7 +2,7 @@ import Essentials
 import ShellOutput
 import ShellTerminal
 
-/// A value in lines that fit into a part of the screen.
+/// A key's value, laid out as lines that fit the width of the browser's value pane.
 struct Document: Sendable, Equatable {
   struct Source: Sendable, Equatable {
     var key: Data
@@ -11,7 +11,7 @@ struct Document: Sendable, Equatable {
     var isHex: Bool
   }
 
-  /// What this layout was made from, so that the browser can tell when it is out of date.
+  /// The inputs of this layout, so that the browser can tell when the layout is out of date.
   let source: Source
   let mayBeSecret: Bool
   private let text: [ScreenLine]

@@ -12,11 +12,11 @@ struct KeyFacts: Sendable, Equatable {
   /// The store's revision when this was read.
   var revision: Int64
   var count: Int
-  /// The bytes of the values.
+  /// The total size of the values in bytes.
   var size: Int
   /// True if only the first keys of a directory were measured.
   var isEstimate = false
-  /// The key itself, or the first ones of a directory, whose values are cut.
+  /// For a key, its key-value pair. For a directory, its first pairs, with the values cut to `previewSize`.
   var sample: [KeyValue]
   /// The keys in `sample` whose values may be secret.
   var secretKeys: Set<Data> = []
@@ -48,19 +48,18 @@ struct KeyFacts: Sendable, Equatable {
 
   /// Updates a directory's count and estimated size after a change below it.
   mutating func countChange(_ event: Event) {
-    // Small directories are read again, because that is cheap and exact.
+    // Read the directory again if it was measured in full or has shrunk to the sample size. That is cheap and exact.
     isStale = isStale || !isEstimate || count <= Self.sampleCount
     if event.type == .delete {
       size -= size / max(1, count)  // The event lacks the old value, so subtract the average size.
       count = max(0, count - 1)
-    } else if event.kv.version == 1 {
+    } else if event.kv.version == 1 {  // A new key.
       size += event.kv.value.count
       count += 1
     }
   }
 }
 
-/// The facts about a lease.
 struct LeaseFacts: Sendable, Equatable {
   var granted: Int64  // The original TTL in seconds.
   /// Seconds left when this was read; negative if the lease has expired.
@@ -69,7 +68,7 @@ struct LeaseFacts: Sendable, Equatable {
   /// When this was read.
   var time: Duration
 
-  /// True if a client may have renewed the lease since.
+  /// True if the lease should be read again, because a client may have renewed it in the meantime.
   func isOld(at now: Duration) -> Bool { timeToLive >= 0 && now - time >= .seconds(5) }
 
   func remaining(at now: Duration) -> Int64 { max(0, timeToLive - (now - time).components.seconds) }

@@ -11,14 +11,14 @@ import Keyspace
 struct Level: Sendable, Equatable {
   /// A directory with its slash, or a directory and the beginning of a name.
   let prefix: Data
-  /// Distinguishes this reading from earlier ones of the same prefix.
+  /// Distinguishes this listing from earlier listings of the same prefix.
   private(set) var number: Int
   private(set) var names: [Data] = []
   /// The key before which all names have been read; nil if the listing is complete.
   private(set) var frontier: Data? = Data()
   /// The revision of the first read; nil before it.
   private(set) var revision: Int64?
-  /// Names from the last reading that this one has not found yet.
+  /// Names that are shown although this listing has not found them yet. They come from the last listing or `expect`.
   private var unconfirmed: KeySet = []
 
   init(below prefix: Data, number: Int) {
@@ -31,7 +31,7 @@ struct Level: Sendable, Equatable {
   /// The number of names before the frontier.
   var knownCount: Int { frontier.map { position(of: $0) } ?? names.count }
 
-  /// Starts a new reading.
+  /// Restarts the listing under a new number.
   mutating func readAgain(number: Int) {
     self.number = number
     unconfirmed = KeySet(keys: names)
@@ -52,9 +52,8 @@ struct Level: Sendable, Equatable {
     self.revision = self.revision ?? revision
   }
 
-  /// Returns the entry to which a changed key belongs.
-  ///
-  /// - Returns: nil if the entry stays unlisted: it is outside the prefix, beyond the frontier, or deleted.
+  /// Returns the entry to which a changed key belongs, and adds the entry if a put has created it. Returns nil for a
+  /// key outside the prefix, and for an unlisted entry that is beyond the frontier or whose key was deleted.
   mutating func findOrAddEntry(for event: Event) -> (name: Data, isNew: Bool)? {
     guard event.kv.key.starts(with: prefix) else { return nil }
     let name = DirectoryPath.entry(of: event.kv.key, below: prefix).name
@@ -77,7 +76,7 @@ struct Level: Sendable, Equatable {
     if position < names.count, names[position] == name { names.remove(at: position) }
   }
 
-  /// The position of a name, or of the next one if it is missing.
+  /// The index of a name, or the index at which it would be inserted.
   func position(of name: Data) -> Int { names.sortedPosition(of: name) }
 
   private mutating func merge(_ newNames: [Data]) {
@@ -98,7 +97,7 @@ struct Level: Sendable, Equatable {
 }
 
 extension [Data] {
-  /// The position of a key in a sorted list, or of the next one if it is missing.
+  /// The index of a key in a sorted list, or the index at which it would be inserted.
   func sortedPosition(of key: Data) -> Int {
     var low = 0
     var high = count

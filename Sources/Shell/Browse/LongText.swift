@@ -2,7 +2,7 @@ import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
-/// Fits texts whose end matters as much as their beginning: keys, questions, and errors with their remedy.
+/// Shortens and wraps texts whose end matters as much as their beginning: keys, questions, and errors with a remedy.
 extension String {
   /// The text without its middle, if it is too wide.
   func shortened(to columns: Int) -> String {
@@ -12,7 +12,7 @@ extension String {
     return start + "…" + String(end)
   }
 
-  /// The text in at most this many rows, broken between words if those fit.
+  /// The text in at most `count` rows. Rows break between words if the result fits, and otherwise at the last column.
   func rows(columns: Int, atMost count: Int) -> [String] {
     guard columnCount > columns, count > 1 else { return [shortened(to: columns)] }
     // Count one column less per row, because a wide character can leave the last column empty.
@@ -22,8 +22,8 @@ extension String {
     return fits ? wordWrapped : ScreenLine(text).hardWrapped(to: columns).map(\.text)
   }
 
-  /// Elides enough of the prefix that the name shares with a neighbour to show where they differ. The result may still
-  /// be too wide.
+  /// Shortens a name so that it shows where it differs from its neighbours in the list, by eliding part of their common
+  /// prefix. The result may still be too wide.
   ///
   ///     payments-service-7d9f8b6c5-abcde      paymen…8b6c5-abcde
   ///     payments-service-7d9f8b6c5-fghij      paymen…8b6c5-fghij

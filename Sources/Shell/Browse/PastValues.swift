@@ -17,9 +17,9 @@ struct PastValues: Sendable, Equatable {
   var scroll = 0
   /// The difference between the selected value and the one before it; nil until both have been read.
   private(set) var difference: [LineDifference.Line]?
-  /// The changed fields, as `log` shows them. They are shown above the diff, which may start with mere metadata.
+  /// The value's changed fields, as `log` lists them. They precede the diff, which may start with metadata.
   private(set) var summary: [String] = []
-  /// The selected row, and the number of values at the time of the comparison.
+  /// The selected row and the number of values when `compare` last ran, so that it can skip repeated work.
   private var compared: Compared?
 
   private struct Compared: Sendable, Equatable {

@@ -6,11 +6,12 @@ import ShellTerminal
 extension Connection {
   /// Switches to another member that the configuration of `--local` names, if the host's own member is down.
   ///
-  /// The cluster ID is not known yet, so a certificate from the configured CA has to identify the member.
+  /// The other members' URLs are guesses, and the cluster ID is not known yet. So a server counts as a member only if
+  /// its certificate is from the configured CA.
   ///
   /// - Parameters:
-  ///   - onlyChecksHealth: if true, falls back after any failure of the host's member. An unverified member is then
-  ///     accepted too, if its member list includes one of the configured members.
+  ///   - onlyChecksHealth: if true, falls back after any failure of the host's member. An unverified server is then
+  ///     accepted too, if its member list includes the host's member or a member of `--initial-cluster`.
   ///   - storedMembers: lists the members in a database file.
   package mutating func fallBackToAnotherMember(
     onlyChecksHealth: Bool = false, storedMembers: (String) -> [Member], reportingTo console: Console
@@ -26,7 +27,7 @@ extension Connection {
     case .unknown where onlyChecksHealth: break
     case .unknown, .responding: return
     }
-    if tunnel == nil, let directory = installation.dataDirectory {
+    if tunnel == nil, let directory = installation.dataDirectory {  // The database can't be read through SSH.
       localConfiguration?.storedMembers = storedMembers("\(directory)/member/snap/db")
     }
     let candidates = (localConfiguration?.otherMemberURLs() ?? []).filter {

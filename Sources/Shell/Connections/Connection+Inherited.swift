@@ -9,9 +9,9 @@ private struct InheritedFlags: SocketMessage {
 
 /// Passes a connection's settings to an etch that runs inside a child program.
 ///
-/// The ETCDCTL_ variables can't be used for this. etcdctl fails if it gets both a variable and its flag, and they would
-/// send the credentials to every cluster that the program contacts. Programs also log their environment, so it holds
-/// only the path of a socket.
+/// The ETCDCTL_ variables can't be used for this: etcdctl fails if it gets both a variable and its flag, and the
+/// variables would send the credentials to every cluster that the program contacts. Programs also log their
+/// environment. So the environment holds only the path of a socket that serves the settings.
 extension Connection {
   package static let inheritedVariable = "ETCH_CONNECTION"
 

@@ -54,7 +54,7 @@ extension Connection {
     certificateFile = nil
     keyFile = nil
     serverName = nil
-    impliedFlags.removeAll { $0.first != "--\(GlobalFlags.ssh.flag.name)" }
+    impliedFlags.removeAll { $0.first != "--\(GlobalFlags.ssh.flag.name)" }  // Only the SSH host still applies.
   }
 
   /// Reads the configuration for `--local`, fills in the settings that no flag specifies, and prints the files used.
@@ -131,7 +131,7 @@ extension Connection {
     return servers.compactMap(\.self)
   }
 
-  /// True if `--local` supplied a single endpoint, unless the host's database shows that there is no other member.
+  /// True if `--local` supplied a single endpoint, and the host's database doesn't show that it is the only member.
   package var knowsOnlyOneMember: Bool {
     usesConfiguredEndpoints && endpoints.count == 1 && localConfiguration?.storedMembers.count != 1
   }
@@ -148,6 +148,7 @@ extension Connection {
     host.storesOneMember = configuration.storedMembers.count == 1
     host.failedGuesses = configuration.failedGuesses
     let directory = tunnel == nil ? configuration.installation?.dataDirectory : nil
+    // The members in the databases that etch has moved aside inside the data directory.
     let formerMembers: @Sendable () -> [Member] = {
       let files = directory.map { SystemCalls.paths(matching: "\($0)/\(Installation.oldDataPrefix)*/member/snap/db") }
       return (files ?? []).flatMap(storedMembers)

@@ -98,7 +98,7 @@ extension Connection {
   /// The text that follows the endpoints in messages; empty for a direct connection.
   package var routeText: String { sshDestination.map { " through ssh \($0)" } ?? "" }
 
-  /// The cluster's name at the prompt: its context, `local:HOST`, `ssh:HOST`, or the first endpoint and their count.
+  /// The cluster's name at the prompt: its context, `local:HOST`, `ssh:HOST`, or `FIRST-ENDPOINT (COUNT)`.
   package var promptLabel: String {
     if let context { return context }
     let addresses = endpoints.count > 1 ? "\(endpoints[0]) (\(endpoints.count))" : endpoints[0]

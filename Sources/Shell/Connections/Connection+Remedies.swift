@@ -6,7 +6,7 @@ import ShellLanguage
 extension Connection {
   private var hostName: String { sshHost ?? "this machine" }
 
-  /// Improves the client's remedy for a connection that has failed.
+  /// Returns a more specific remedy than `usual` for a failed connection to the host's own cluster, or else `usual`.
   package func remedy(for problem: EtcdError.ConnectionProblem, at endpoint: String, insteadOf usual: String) -> String
   {
     if followsEtcdctl { return usual }

@@ -54,14 +54,16 @@ extension Connection {
   /// What is known about the cluster without contacting it.
   package var clusterIdentity: ClusterIdentity {
     let authorities = localConfiguration?.authorities ?? []
-    // After a fallback to another member, keep the original endpoints too, so that a read-only context still matches.
+    // After a fallback to another member, keep the original endpoints too, so that the cluster is still recognized as
+    // the one that a read-only context protects.
     if let localConfiguration, endpoints == localConfiguration.fallbackEndpoints {
       return ClusterIdentity(
         addresses: localConfiguration.endpoints + endpoints, sshHost: sshHost, configuration: localArgument,
         authorities: authorities)
     }
     var addresses = endpoints
-    // A context that hasn't been used has no endpoints yet, so assume the default, which most distributions use.
+    // An unused context may have no endpoints yet. Unless discovery or `--local=FILE` will supply them, assume the
+    // default endpoint, which most distributions use.
     if addresses.isEmpty, discovery.domain.isEmpty, localSource == nil || localSource == .knownLocations {
       addresses = Self.defaultEndpoints
     }

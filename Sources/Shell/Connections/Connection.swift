@@ -43,7 +43,7 @@ package struct Connection: Sendable, Equatable {
   package var password: String? { didSet { isPasswordTiedToUser = false } }
   /// True if the password was given as `name:password`. Another user doesn't inherit it then.
   private var isPasswordTiedToUser = false
-  /// The place that supplied the user, password or token; nil if the user gave them to this session.
+  /// Where the user name, password or token came from; nil if they were given directly to this session.
   package internal(set) var credentialSource: CredentialSource?
   /// A token to use instead of a user and password.
   package var token: String?
@@ -87,7 +87,7 @@ package struct Connection: Sendable, Equatable {
 
   package init() {}
 
-  /// Makes the current settings the definition of a context, so that suggested commands can name it instead.
+  /// Records that the current settings define a context, so that suggested commands can use its name instead of flags.
   package mutating func define(asContext name: String) {
     context = name
     baseContext = name
@@ -147,7 +147,7 @@ package struct Connection: Sendable, Equatable {
           plainly: "the SRV records of \(discovery.domain) do not list any TLS endpoints",
           remedy: "remove --insecure-discovery=false, or specify the addresses with --endpoints")
       }
-      // The certificates then have to be valid for the domain.
+      // With secure discovery, the servers' certificates have to be valid for the domain.
       resolved.serverName = serverName ?? discovery.domain
     }
     return resolved
@@ -194,7 +194,6 @@ package struct Connection: Sendable, Equatable {
     }
   }
 
-  /// Applies the flags that were given.
   package mutating func apply(_ flags: FlagValues) throws(ShellError) {
     if let value = flags.given(GlobalFlags.ssh) { try setSSHDestination(value) }
     if let value = flags.given(GlobalFlags.local) { try setLocalSource(value) }

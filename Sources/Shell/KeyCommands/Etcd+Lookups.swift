@@ -13,7 +13,6 @@ extension Etcd {
     return (response.kvs.first, response.header.revision)
   }
 
-  /// True if the directory has no keys.
   func isDirectoryEmpty(_ directory: Data, at revision: Int64 = 0) async throws(EtcdError) -> Bool {
     let below = KeyRange(prefix: DirectoryPath.prefix(of: directory))
     var request = RangeRequest()

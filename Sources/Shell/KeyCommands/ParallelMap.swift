@@ -6,12 +6,10 @@ enum ParallelMap {
   /// One thread per core, but at most four, because each thread needs memory of its own.
   static let threadCount = min(4, max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
 
-  /// Transforms the elements in parallel, and returns the results in the same order.
+  /// Transforms the elements in parallel while the caller runs `meanwhile`, and returns the results in the same order.
   ///
   /// A cancellation returns at once, while each thread finishes its current element in the background. A transform such
   /// as a backtracking regex may never finish, so the work uses dedicated threads instead of Swift's cooperative pool.
-  ///
-  /// - Parameter meanwhile: other work, which the caller does while the threads run.
   static func run<Element: Sendable, Output: Sendable>(
     _ elements: [Element], threadCount: Int = threadCount,
     _ transform: @escaping @Sendable (Element, _ thread: Int) -> Output, meanwhile: () -> Void = {}

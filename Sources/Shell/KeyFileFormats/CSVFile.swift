@@ -2,17 +2,17 @@ import Essentials
 import EtcdAPI
 import ShellLanguage
 
-/// Reads keys from a table with the columns `key` and `value` (RFC 4180). The header shows the delimiter.
+/// Reads keys from a table with the columns `key` and `value` (RFC 4180). The header determines the delimiter.
 ///
-///     Settings of 2024          a title
+///     Settings of 2024          a title, which is ignored
 ///     Key;Value;Comment         the header
 ///     /app/motd;"a;""b""";      /app/motd = a;"b"
 struct CSVFile {
   private struct Header {
     var delimiter: UInt8
     var names: [String]
-    var key: Int
-    var value: Int
+    var key: Int  // The index of the key's column.
+    var value: Int  // The index of the value's column.
     /// True if the header has spaces around its delimiters. Such spaces are then trimmed from the rows too.
     var isPadded: Bool
 
@@ -57,7 +57,7 @@ struct CSVFile {
     }
     func isTitle(_ line: ArraySlice<UInt8>) -> Bool {
       let hasText = line.contains { $0 > Self.space && $0 != header.delimiter }
-      // Excel's `sep=;` line needs no warning.
+      // Excel's `sep=;` line is not a title, and needs no warning.
       return hasText && !line.starts(with: "sep=".utf8)
     }
     if let title = lines[..<start].firstIndex(where: isTitle) {

@@ -75,7 +75,7 @@ struct EnvFile {
       value = Array(typed[..<(comment ?? typed.endIndex)].trimmed)
       try checkUnquoted(value, &text)
     }
-    let source = quote == nil ? value : Array(restBefore[..<rest.startIndex])
+    let source = quote == nil ? value : Array(restBefore[..<rest.startIndex])  // As typed, with its escapes.
     let hasVariable = source.indices.dropLast().contains { index in
       let isEscaped = quote != nil && source[..<index].last == UInt8(ascii: "\\")
       let next = source[index + 1]
@@ -91,7 +91,7 @@ struct EnvFile {
 
   /// Warns about or rejects a value that a shell or Java would read differently.
   private func checkUnquoted(_ value: [UInt8], _ text: inout KeyFileText) throws(ShellError) {
-    guard value.contains(where: "=\\".utf8.contains) else { return }
+    guard value.contains(where: "=\\".utf8.contains) else { return }  // A quick test before the regexes.
     let typed = String(decoding: value, as: UTF8.self)
     if typed.contains(/\s[A-Za-z_]\w*=/) {
       if isExported {
@@ -134,7 +134,7 @@ struct EnvFile {
 }
 
 extension EnvFile {
-  /// Lines that a shell can also read, without running or expanding anything.
+  /// Renders the keys as lines that a shell can also read, without running or expanding anything.
   static func text(of keys: [KeyValue]) -> [UInt8] {
     var text: [UInt8] = []
     for kv in keys {

@@ -12,7 +12,7 @@ package enum ExportFormat: String, FlagChoice {
   case ndjson, json, yaml, env, folder
 }
 
-/// The format, layout and key names of an export. `import` reverses it, given the same layout and `--into`.
+/// The format, layout and renaming of an export. `import` restores the keys if given the same layout and `--into`.
 package struct ExportForm {
   package var format: ExportFormat
   /// Nil for a flat map, and for the formats that are not maps.
@@ -82,7 +82,7 @@ package struct ExportForm {
       remedy: "omit --nested, --depth and --spread-lists to export a flat map")
   }
 
-  /// True if `import` without `--format` would take the map for records or for an etcd response.
+  /// True if `import` without `--format` would mistake the map for a key-value record or for an etcd response.
   private func couldBeMisdetected(_ map: Document) -> Bool {
     if UnsupportedFileFormat(map) != nil { return true }
     return format == .json ? KeyRecords.isRecord(map) : KeyRecords.hasPrevious(map)
@@ -118,6 +118,7 @@ package struct ExportForm {
 
   private func readsBack(_ text: [UInt8], as keys: [KeyValue]) async -> Bool {
     let layout = nesting ?? MapLayout()
+    // Any `remedyForGaps`, even an empty string, makes missing data in the text an error.
     var file = KeyFile(
       KeyFileText(ScriptReader(name: "-", text: text), named: "-", remedyForGaps: "") { _ in },
       as: KeyFileFormat(rawValue: format.rawValue), layout: layout, in: Data())

@@ -38,7 +38,7 @@ struct ExportedLine {
     self.key = key
     self.value = value
     if line.skip("}") {
-      // Without revision fields, the line may come from a tool that writes Base64. Leave doubtful ones to `KeyRecords`.
+      // A line without revisions may come from a tool that writes Base64. If in doubt, leave it to `KeyRecords`.
       let isUnambiguous = isBinary || (!needsRevisions && key.decodedBase64 == nil)
       guard isUnambiguous, line.position == bytes.count else { return nil }
       return
@@ -80,7 +80,7 @@ private struct Scanner {
   mutating func skipNumber(after name: StaticString) -> Bool {
     guard skip(name) else { return false }
     let start = position
-    while position < line.count, line[position] &- UInt8(ascii: "0") < 10 { position += 1 }
+    while position < line.count, line[position] &- UInt8(ascii: "0") < 10 { position += 1 }  // Digits.
     return position > start && line[start] != UInt8(ascii: "0")  // JSON forbids leading zeros.
   }
 
@@ -102,8 +102,8 @@ private struct Scanner {
     return (try? Document(json: Array(line[start - 1...end])))?.bytes.map { .decoded($0) }
   }
 
-  /// True if all eight bytes are ASCII, and none is below 0x20, a quote or a backslash. Each check is a subtraction
-  /// that underflows for such a byte, which sets its top bit.
+  /// True if all eight bytes are ASCII, and none is below 0x20, a quote or a backslash. XOR turns quotes and
+  /// backslashes into zeros. Each subtraction then underflows for an unwanted byte, which sets its top bit.
   private static func isPlain(_ bytes: UInt64) -> Bool {
     let ones: UInt64 = 0x0101_0101_0101_0101
     let quotes = bytes ^ (ones * 0x22)

@@ -11,7 +11,7 @@ package struct ExportedPages {
   private let form: ExportForm
   private let warn: WarningHandler
   private let note: NoteHandler
-  /// The warning for an export of no keys, whose prefix may be mistyped.
+  /// The warning to show if no keys are found, as the prefix may be mistyped. Nil if an empty export is allowed.
   private let noKeysWarning: String?
   private var pages: FilteredScan
   /// The leases that have been written already.
@@ -19,7 +19,8 @@ package struct ExportedPages {
   private var hasNoKeysYet = true
   private var isAtEnd = false
   private var hasShownLeaseNote = false
-  /// The JSON map's first field and any named like `key` or `value`, to warn if `import` would take it for a record.
+  /// The JSON map's first member, and those named like a record's fields, such as `key` and `value`. They are enough to
+  /// tell whether `import` would mistake the map for a key-value record.
   private var recordLikeMembers: [Document.Member] = []
 
   package init(
@@ -36,7 +37,7 @@ package struct ExportedPages {
     pages = FilteredScan(KeyRange(prefix: prefix), filter, on: etcd, at: revision)
   }
 
-  /// Receives each page of keys under their stored names.
+  /// Called with each page of keys, before `--strip` renames them.
   package var willExport: ([KeyValue]) -> Void = { _ in }
 
   /// The exported revision; known after the first page.
@@ -84,10 +85,8 @@ package struct ExportedPages {
     return try form.renamed(page)
   }
 
-  /// Writes the lines as they are read.
-  ///
-  /// - Parameter marksTruncation: after a failure, adds an unparsable line, so that a partial export cannot look
-  ///   complete.
+  /// Writes the lines as they are read. If `marksTruncation` is true, a failure adds an unparsable line, so that a
+  /// partial export cannot look complete.
   package mutating func stream(
     marksTruncation: Bool, to write: (_ lines: [UInt8], _ countSoFar: Int) async throws -> Void
   ) async throws {

@@ -4,7 +4,7 @@ import EtcdAPI
 import Keyspace
 import ShellLanguage
 
-/// Reads the keys of a file or pipe in any ``KeyFileFormat``. Records are read as they come; the other formats whole.
+/// Reads the keys of a file or pipe in any ``KeyFileFormat``. JSON records are streamed; other formats are read whole.
 package struct KeyFile: KeyPages {
   /// The default of etcd's `--max-request-bytes`.
   static let valueMax = 1536 << 10
@@ -16,9 +16,9 @@ package struct KeyFile: KeyPages {
   private let layout: MapLayout
   private let directory: Data
   private var isStarted = false
-  private var isMap = false
+  private var isMap = false  // True once the file has turned out to be a JSON or YAML map.
   private var records = KeyRecords()
-  /// Read, but not returned yet.
+  /// The keys that have been read, but not returned yet.
   private var pending: ArraySlice<KeyValue> = []
 
   package var isAscending = false
@@ -26,7 +26,7 @@ package struct KeyFile: KeyPages {
   package private(set) var isExplicitlyEmpty = false
   /// True if keys that are missing from the file will be deleted.
   package var isForPruning = false
-  /// True to warn when the current directory is added to a name, which older scripts don't expect.
+  /// True to warn when a relative name is resolved against the current directory, which older scripts don't expect.
   package var warnsOfRelativeNames = false
 
   package var leaseTTLs: [Int64: Int64] { records.leaseTTLs }
@@ -79,7 +79,7 @@ package struct KeyFile: KeyPages {
       ascends = previousKey.lexicographicallyPrecedes(key)
       previousKey.replaceSubrange(previousKey.indices, with: key)
     }
-    var onlyBatch = try await read()
+    var onlyBatch = try await read()  // Becomes nil as soon as there is a second batch.
     for kv in onlyBatch ?? [] { kv.key.withUnsafeBytes(checkOrder) }
     while true {
       try Task.checkCancellation()
@@ -99,7 +99,7 @@ package struct KeyFile: KeyPages {
     isStarted && !records.isBase64 && text.takeExportedLines(needsRevisions: !records.isMeantAsText, take)
   }
 
-  /// Returns any number of keys; nil at the end.
+  /// Reads the next batch of keys, which may be empty. Returns nil at the end.
   private mutating func read() async throws -> [KeyValue]? {
     let keys = isStarted ? try await text.nextJSON().map { try records.keys(in: $0, &text) } : try await start()
     for kv in keys ?? [] {
@@ -143,7 +143,7 @@ package struct KeyFile: KeyPages {
       throw UnsupportedFileFormat(ending: KeyFileFormat.ending(of: text.name), head: head).map(text.error) ?? error
     }
     let isJSON = format == .json || format == .ndjson
-    let hasNoEntries = keys?.isEmpty == true && (isMap || !isJSON)
+    let hasNoEntries = keys?.isEmpty == true && (isMap || !isJSON)  // For JSON records, more may still follow.
     if content == .empty || hasNoEntries { isExplicitlyEmpty = true }
     // JSON needs no check for truncation, because it would fail to parse.
     if isForPruning, !isJSON, text.endsWithoutNewline {
@@ -230,6 +230,7 @@ package struct KeyFile: KeyPages {
     if requestedFormat == nil, let format = documents.first.flatMap(UnsupportedFileFormat.init) {
       throw text.error(format)
     }
+    // Read a single document as records if it is a list or, without --format, the output of a write with --prev-kv.
     if documents.count == 1,
       documents[0].items != nil || (requestedFormat == nil && KeyRecords.hasPrevious(documents[0]))
     {

@@ -17,9 +17,9 @@ package struct KeyFileText {
   private let warn: WarningHandler
   package var showNote: NoteHandler = { _ in }
   package var showPossibleMistake: WarningHandler = { _ in }
-  /// If set, ``reportGap(_:plainly:line:)`` throws an error with this remedy instead of warning.
+  /// If set, a gap (missing or unusable data in the file) is an error with this remedy, instead of a warning.
   private let remedyForGaps: String?
-  private var shownKinds: Set<String> = []
+  private var shownKinds: Set<String> = []  // The kinds of warnings and notes shown so far; each appears only once.
   /// Lines that ``head()`` has read, with their numbers.
   private var peekedLines: ArraySlice<(number: Int, bytes: [UInt8])> = []
   /// The line that the last JSON value began in.
@@ -37,7 +37,7 @@ package struct KeyFileText {
 
   var endsWithoutNewline: Bool { input.endsWithoutNewline }
 
-  /// Peeks at the first lines, trimmed; nil if all are blank. Stops at JSON's first line, as a pipe may block.
+  /// Peeks at the first lines, trimmed; nil if all are blank. For JSON, stops after one line, as a pipe may block.
   package mutating func head() async throws -> [String]? {
     var head: [String] = []
     var contentLineCount = 0
@@ -76,9 +76,7 @@ package struct KeyFileText {
     return text
   }
 
-  /// Passes buffered lines to `take` for as long as they have exactly the form that `export` writes.
-  ///
-  /// - Returns: false if no line was taken.
+  /// Passes buffered lines to `take` while they have exactly the form that `export` writes. Returns false if none has.
   func takeExportedLines(needsRevisions: Bool, _ take: (ExportedLine) -> Void) -> Bool {
     guard peekedLines.isEmpty else { return false }
     var hasTaken = false
@@ -194,7 +192,8 @@ package struct KeyFileText {
     if shownKinds.insert(kind).inserted { try warn(message.escapingControls) }
   }
 
-  /// Warns that something is missing from the file, or can't be imported. Strict mode and `--prune` refuse that.
+  /// Warns that something is missing from the file, or can't be imported. Throws instead if `remedyForGaps` is set,
+  /// as it is for strict mode and `--prune`, which need a complete source.
   mutating func reportGap(_ problem: String, plainly plainText: String? = nil, line: Int?) throws(ShellError) {
     if let remedyForGaps { throw flaw(problem, plainly: plainText, remedy: remedyForGaps, line: line) }
     try warn(plainText ?? problem, kind: problem, line: line)

@@ -8,6 +8,7 @@ import ShellLanguage
 
 /// A local directory with one file per key. Hidden files, such as git's, are not keys.
 ///
+///     file              content       key        value
 ///     config/db/port    "5432\n"      db/port    5432
 ///     config/cert       "a\nb\n"      cert       the same bytes
 ///
@@ -40,7 +41,7 @@ package struct KeyFolder {
     }
   }
 
-  /// True for a line of text, with nothing but line ends after it.
+  /// True for one line of UTF-8 text that is followed only by line ends, and doesn't end in a carriage return.
   private static func isOneLine(_ bytes: some BidirectionalCollection<UInt8>) -> Bool {
     let line = bytes.prefix { $0 >= 0x20 || $0 == UInt8(ascii: "\t") }
     return bytes[line.endIndex...].allSatisfy { $0 == newline || $0 == carriageReturn } && bytes.last != carriageReturn
@@ -62,11 +63,12 @@ package struct KeyFolder {
     var emptyDirectories: [String] = []
   }
 
-  /// - Parameter followsLinks: true to follow links that stay within the folder, as in a volume of Kubernetes.
+  /// Lists the folder recursively. Symbolic links are errors, unless `followsLinks` is true and they stay within the
+  /// folder, as in a Kubernetes volume.
   private func listing(followsLinks: Bool) throws -> Listing {
     var listing = Listing()
     let root = PosixDisk.resolvingSymlinks(path)
-    func add(_ directory: String, within parents: [String]) throws {
+    func add(_ directory: String, within parents: [String]) throws {  // `parents` serves to detect link loops.
       try Task.checkCancellation()
       let entries = try disk.entries(in: "\(path)/\(directory)")
       if entries.isEmpty, !directory.isEmpty { listing.emptyDirectories.append(directory) }
@@ -178,7 +180,7 @@ package struct KeyFolder {
       value.starts(with: [0xef, 0xbb, 0xbf]) || value.starts(with: [0xff, 0xfe]) || value.starts(with: [0xfe, 0xff])
     if hasBOM { return true }
     guard let lineEnd = value.firstIndex(of: UInt8(ascii: "\n")) else { return false }
-    return value[..<lineEnd].last == UInt8(ascii: "\r") && !value.contains(0)
+    return value[..<lineEnd].last == UInt8(ascii: "\r") && !value.contains(0)  // A zero byte means binary data.
   }
 
   private func value(in name: String) throws -> [UInt8] {

@@ -3,7 +3,7 @@ import Essentials
 import EtcdAPI
 import ShellLanguage
 
-/// Reads keys from records, alone or in a list. The fields and their order tell whether they are text or Base64.
+/// Reads keys from records, alone or in a list. The fields and their order tell whether the data is text or Base64.
 ///
 ///     {"key":"/a","value":"1","create_revision":2}          export, get -w ndjson: text
 ///     {"header":…,"kvs":[{"key":"L2E=",…}]}                 get -w json, the gateway: Base64
@@ -64,7 +64,7 @@ struct KeyRecords {
 
   private mutating func detectEncoding(of records: [Document], _ text: inout KeyFileText) throws(ShellError) {
     guard let first = records.first(where: { $0["value"] != nil }) ?? records.first, first["flags"] == nil else {
-      return  // Consul's records, which have flags, always use the same encoding.
+      return  // Only Consul's records have flags, and their encoding is fixed.
     }
     guard let keyIndex = first.index(of: "key"), let valueIndex = first.index(of: "value") else { return }
     let revisionIndex = first.index(of: "create_revision")
@@ -134,7 +134,7 @@ struct KeyRecords {
     }
     let isConsul = flags != nil
     let file = text  // An immutable copy for `field` to capture.
-    let ttl = record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 }
+    let ttl = record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 }  // Null and 0 mean none.
     func field(_ name: String, isBase64: Bool) throws(ShellError) -> Data? {
       let encoded = record[name + "_base64"].flatMap { $0.isJSONNull ? nil : $0 }
       guard let value = encoded ?? record[name] else { return nil }
@@ -150,7 +150,7 @@ struct KeyRecords {
     }
     let lease = try self.lease(in: record, isDecimal: isBase64, text)  // etcdctl's lease IDs are decimal.
     guard let key = try field("key", isBase64: isBase64 && !isConsul), !key.isEmpty else {
-      guard lease != 0, let ttl = ttl?.string.flatMap({ Int64($0) }) else {
+      guard lease != 0, let ttl = ttl?.string.flatMap({ Int64($0) }) else {  // Without a key, it must be a lease.
         throw text.flaw("has no key", line: line)
       }
       leaseTTLs[lease] = ttl

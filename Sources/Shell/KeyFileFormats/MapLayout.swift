@@ -19,11 +19,11 @@ package struct MapLayout: Equatable {
     self.spreadsLists = spreadsLists
   }
 
-  /// The nesting limit for key names, and again for values. Together they fit the YAML reader's limit of 100 levels.
+  /// The nesting limit for key names, and separately for values. The sum fits the YAML reader's limit of 100 levels.
   private static let levelsMax = 50
   private static let slash = DirectoryPath.separator
 
-  /// Compares two values. With a depth, JSON whitespace is ignored, because a map doesn't preserve it.
+  /// Compares two values. If `depth` is set, JSON whitespace is ignored, because a map doesn't preserve it.
   package func isSame(_ one: Data, _ other: Data) -> Bool {
     if one == other { return true }
     guard depth != nil, let one = try? Self.jsonObjectOrArray(in: one)?.json(),
@@ -66,8 +66,8 @@ package struct MapLayout: Equatable {
       let key = parent.map { joined($0, Data(member.key)) } ?? Data(member.key)
       let line = member.place?.line
       var name: String { Quoting.shown(Array(key)) }
-      if level < depth ?? .max, let inner = parts(of: member.value) {
-        // Mention the split if the name has an inner slash, because it may be a complete key with the map as its value.
+      if level < depth ?? .max, let inner = parts(of: member.value) {  // Splits the value into further keys.
+        // If the name has an inner slash, it may be a complete key with the map as its value, so tell the user.
         if depth == nil, member.value.members != nil, member.key.dropFirst().dropLast().contains(Self.slash) {
           text.note(
             "has a map at \(name), which is split into keys; use --depth \(level) to store it as one JSON value",
@@ -84,7 +84,7 @@ package struct MapLayout: Equatable {
           "has a list at \(name); lists are stored as JSON in one key, unless you pass --spread-lists", kind: "list",
           line: line)
       }
-      let becomesJSON = depth != nil && member.value.bytes == nil
+      let becomesJSON = depth != nil && member.value.bytes == nil  // `bytes` is nil for a map or list.
       let value = becomesJSON ? try member.value.withJSONLiterals(&text) : member.value
       try list.add(key, value.storedValue(in: text), line: line, &text)
     }
@@ -152,7 +152,7 @@ package struct MapLayout: Equatable {
 }
 
 extension Document {
-  /// A scalar as it was typed, anything else as JSON.
+  /// The value to store in etcd: a scalar as it was typed, and a map or list as JSON.
   func storedValue(in text: KeyFileText) throws(ShellError) -> Data {
     if let bytes { return Data(bytes) }
     do {
@@ -170,7 +170,7 @@ extension Document {
     return levels > 0 && children.allSatisfy { $0.fits(inLevels: levels - 1) }
   }
 
-  /// Gives YAML's `~` and `True` their JSON spellings. Readers of YAML disagree on `no` and `007`, so these stay texts.
+  /// Gives YAML's `~` and `True` their JSON spellings. `no` and `007` stay strings, as YAML parsers disagree on them.
   fileprivate func withJSONLiterals(_ text: inout KeyFileText) throws(ShellError) -> Document {
     switch content {
     case .text: return self

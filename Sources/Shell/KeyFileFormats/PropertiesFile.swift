@@ -17,7 +17,7 @@ enum PropertiesFile {
 
   static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
     var list = KeyList()
-    var lines = bytes.split(omittingEmptySubsequences: false) { $0 == 0x0a || $0 == 0x0d }[...]
+    var lines = bytes.split(omittingEmptySubsequences: false) { $0 == 0x0a || $0 == 0x0d }[...]  // At LF or CR.
     while var part = lines.popFirst()?.drop(while: isBlank) {
       // `popFirst` has advanced `startIndex`, which is now the one-based number of this line.
       let lineNumber = lines.startIndex

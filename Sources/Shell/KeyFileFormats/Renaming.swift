@@ -35,7 +35,7 @@ package struct Renaming {
     return isOneToOne ? [strip + rest] : [Data(rest), [DirectoryPath.separator] + rest]
   }
 
-  /// The name in an export, which `--into` turns into the key again; nil for a key outside the stripped directory.
+  /// A key's name in an export, from which `import --into` restores the key; nil if the key is outside `strip`.
   func exportedName(of key: Data) -> Data? {
     if strip.isEmpty { return key }
     guard key.starts(with: strip) else { return nil }

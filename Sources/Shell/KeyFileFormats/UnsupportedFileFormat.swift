@@ -2,7 +2,7 @@ import Documents
 
 /// A file format that `import` recognises but does not support.
 struct UnsupportedFileFormat {
-  /// Completes "FILE is …".
+  /// The format's name, worded to complete the sentence "FILE is …".
   let name: String
   let remedy: String
 

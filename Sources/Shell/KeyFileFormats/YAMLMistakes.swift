@@ -7,7 +7,7 @@ import ShellLanguage
 ///     pw: &Passw0rd         an anchor
 ///     {?name: 1}            the mark of a key
 struct YAMLMistakes {
-  /// The lines that contain `#`, `&` or `?`, by line number. They hold Unicode scalars, which is what columns count.
+  /// The lines that contain `#`, `&` or `?`, by line number. They are stored as scalars, since columns count scalars.
   private var lines: [Int: [Unicode.Scalar]] = [:]
   /// The names that follow a `*` anywhere in the file, and so may refer to an anchor.
   private let aliases: Set<ArraySlice<UInt8>>
@@ -44,7 +44,7 @@ struct YAMLMistakes {
     }
     for item in document.items ?? [] { try check(item, &text) }
     guard let value = document.bytes, let place = document.place, let line = lines[place.line] else { return }
-    let typed = line.dropFirst(place.column - 1).drop { $0 == " " }
+    let typed = line.dropFirst(place.column - 1).drop { $0 == " " }  // From the value to the end of the line.
     if value.isEmpty, typed.first == "#", let next = typed.dropFirst().first, !next.properties.isWhitespace {
       try text.warn(
         "has a value that begins with #, which YAML treats as a comment; put the value in quotes to keep it", kind: "#",
@@ -57,7 +57,7 @@ struct YAMLMistakes {
         "has a value that begins with &", cause: "YAML treats the start of the value as an anchor",
         remedy: "put the value in quotes", line: place.line)
     }
-    if !aliases.contains(ArraySlice(anchor.map { UInt8($0.value) })) {
+    if !aliases.contains(ArraySlice(anchor.map { UInt8($0.value) })) {  // No alias refers to the anchor.
       try text.warn(
         "has a value that begins with &, which YAML treats as an anchor; put the value in quotes to keep it", kind: "&",
         line: place.line)

@@ -25,7 +25,7 @@ extension Cell {
     }
   }
 
-  /// Converts a text with SGR sequences for colours. All other control characters are removed, so that a name in a
+  /// Converts text with SGR (colour) sequences to cells. All other control characters are removed, so that a name in a
   /// prompt can't move the cursor.
   static func cells(sgr text: String, base: Style = .plain) -> [Cell] {
     var cells: [Cell] = []
@@ -34,7 +34,7 @@ extension Cell {
     while let scalar = scalars.popFirst() {
       if scalar == "\u{1b}", scalars.first == "[" {
         scalars.removeFirst()
-        let parameters = scalars.prefix { (0x20...0x3f).contains($0.value) }
+        let parameters = scalars.prefix { (0x20...0x3f).contains($0.value) }  // Up to the sequence's final letter.
         scalars = scalars[parameters.endIndex...]
         if scalars.popFirst() == "m" {
           let isReset = parameters.isEmpty || parameters.elementsEqual("0".unicodeScalars)
@@ -48,7 +48,7 @@ extension Cell {
     return cells
   }
 
-  /// Converts a text with its control characters made visible.
+  /// Converts text to cells, and makes its control characters visible.
   static func cells(plain text: some Sequence<Unicode.Scalar>, style: Style = .plain) -> [Cell] {
     var cells: [Cell] = []
     for scalar in text {

@@ -1,7 +1,7 @@
 /// The word that a completion replaces, within its line.
 struct CompletedWord {
-  let line: UndoStack.State
-  let range: Range<Int>
+  let line: UndoStack.State  // The line's scalars and the cursor.
+  let range: Range<Int>  // The word's indices in `line.text`.
 
   var text: String { String(String.UnicodeScalarView(line.text[range])) }
 
@@ -13,7 +13,8 @@ struct CompletedWord {
     return CompletedWord(line: .init(text: text, cursor: end), range: range.lowerBound..<end)
   }
 
-  /// The word after one character was typed or deleted at the cursor. Nil after any other edit, or after a space.
+  /// The word after one character was typed or deleted at the cursor. Nil for any other edit, or if the cursor is then
+  /// at the start of the word or after a space.
   func continued(in new: UndoStack.State) -> CompletedWord? {
     let start = range.lowerBound
     let lengthChange = new.cursor - line.cursor
@@ -44,7 +45,7 @@ struct CompletedWord {
 }
 
 extension CompletedWord {
-  /// - Parameter offsets: the word's position in UTF-8.
+  /// - Parameter offsets: the word's position in the line, as UTF-8 offsets.
   init(line: UndoStack.State, offsets: Range<Int>) {
     func index(atOffset offset: Int) -> Int {
       var seen = 0

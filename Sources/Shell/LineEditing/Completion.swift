@@ -16,9 +16,9 @@ public struct Completion: Sendable {
   /// A footer that says why candidates may be missing, such as "search stopped after 5000 keys". Tab then inserts
   /// only ``shared`` until the user selects a candidate, because the missing ones might begin differently.
   public var note: String?
-  /// The text to insert when there are several candidates. Nil for the common start of their insertions.
+  /// The text that Tab inserts if there are several candidates. If nil, their common prefix is used.
   public var shared: String?
-  /// The quote that stays open after a directory. If Enter is the next key, the editor closes it.
+  /// The quote that is left open after a directory's name is inserted. If Enter is the next key, the editor closes it.
   public var openQuote: String?
 
   public init(

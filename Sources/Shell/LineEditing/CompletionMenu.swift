@@ -15,13 +15,13 @@ struct CompletionMenu {
   }
 
   let completion: Completion
-  /// The word without the selection. Escape restores it.
+  /// The word as it was before a candidate was selected. Escape restores it.
   var word: CompletedWord
   /// True if the candidates were found for an earlier word, so that some may be missing.
   private(set) var isStale = false
   private(set) var selection: Int?
   var preview: String?
-  private var firstRow = 0
+  private var firstRow = 0  // The first visible row of the grid.
   private let widths: MenuGrid.Widths
 
   init(_ completion: Completion, word: CompletedWord) {
@@ -84,7 +84,7 @@ struct CompletionMenu {
     let frame = frame(in: size)
     if let selection {
       let row = selection % frame.grid.rowCount
-      firstRow = max(min(firstRow, row), row + 1 - frame.visibleRows)
+      firstRow = max(min(firstRow, row), row + 1 - frame.visibleRows)  // Scrolls as little as possible.
     }
     firstRow = min(firstRow, frame.grid.rowCount - frame.visibleRows)
     let visible = firstRow..<(firstRow + frame.visibleRows)
@@ -107,7 +107,7 @@ struct CompletionMenu {
     let hasPreviewRow: Bool
   }
 
-  /// Divides the rows. A small screen loses the preview first, and then the footer.
+  /// Divides the rows among the grid, preview and footer. A small screen loses the preview first, and then the footer.
   private func frame(in size: Size) -> Frame {
     let hasPreviewRow = size.rows >= 3 && candidates.contains { $0.preview != nil }
     var height = hasPreviewRow ? size.rows - 1 : size.rows

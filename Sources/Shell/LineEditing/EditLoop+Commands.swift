@@ -75,7 +75,7 @@ extension EditLoop {
     return UnsafePointer(kept.baseAddress!)
   }
 
-  /// The character to pass to libedit for a key; nil for unused ones.
+  /// The character to pass to libedit for a key: the key itself, or its ``KeyBinding``. Nil if the key is ignored.
   func character(for key: Key) -> wchar_t? {
     let binding: KeyBinding
     switch key {
@@ -127,7 +127,7 @@ extension EditLoop {
     return refresh
   }
 
-  /// The suggestion, unless the line has changed since it was shown.
+  /// The text that is suggested after the line; nil if the line has changed since or the cursor is not at its end.
   private var suggestedRest: String? {
     guard let suggestion else { return nil }
     let (text, cursor) = lineAndCursor()
@@ -166,8 +166,8 @@ extension EditLoop {
     return refresh
   }
 
-  /// Inserts lines without entering them, so that the user can check them first. Control characters other than tabs are
-  /// removed, because they must not have any effect.
+  /// Inserts text without running it, so that the user can check it first. Control characters other than tabs and
+  /// newlines are removed, because they must not have any effect.
   func insert(pasted text: String) {
     var text = text
     if text.unicodeScalars.contains("\r") {  // Converts CRLF, and then any lone CR, to LF.

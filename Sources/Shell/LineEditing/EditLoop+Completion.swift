@@ -7,17 +7,18 @@ struct CompletionSearch {
   let task: Task<Void, Never>
   /// The line that the completer was given.
   let line: UndoStack.State
-  /// True if Tab has started the search. Otherwise its result must not change the line.
+  /// True if the result may be inserted into the line, which is allowed only if Tab has started the search.
   let mayInsert: Bool
   /// The newest result, until it is shown.
   var pendingResult: Completion?
 }
 
 extension EditLoop {
-  /// The time after which typed keys no longer wait for a search.
+  /// How long typed keys are held back while a search runs.
   private static let completionTimeout = Duration.seconds(4)
 
-  /// Tab: inserts as much as is certain, and opens the menu. If that changes nothing, selects the next candidate.
+  /// Tab: inserts the unambiguous text and opens the menu. If the menu was open and nothing is inserted, selects the
+  /// next candidate.
   func complete() -> UInt8 {
     // Bring the menu up to date first, because vi's repeat command (`.`) edits the line without narrowing it.
     narrowMenu()
@@ -80,7 +81,7 @@ extension EditLoop {
     guard let search = completionSearch, let result = completionSearch?.pendingResult.take() else { return false }
     let word = CompletedWord(line: search.line, offsets: result.replacing)
     let newMenu = menu?.updated(with: result) ?? CompletionMenu(result, word: word)
-    // Discard a result for another word, as after typing a semicolon, because the user has not asked to complete it.
+    // Discard a result that is empty, or is for a word that the user has not asked to complete, as after typing `;`.
     let isOtherWord = newMenu.word.range != word.range
     if isOtherWord || (newMenu.candidates.isEmpty && result.footer == nil) {
       if search.mayInsert { SystemCalls.write(ANSI.bell, to: output) }
@@ -96,14 +97,14 @@ extension EditLoop {
   private func insertUnambiguousText() -> Bool {
     guard let menu, menu.selection == nil, !menu.completion.isPartial else { return false }
     // If the list is incomplete, trust only the completer's `shared` prefix, as missing candidates may begin otherwise.
-    let isComplete = menu.completion.footer == nil
+    let isComplete = menu.completion.footer == nil  // A footer says that candidates are missing.
     guard isComplete || menu.completion.shared != nil else { return false }
     if isComplete, menu.candidates.count == 1 {
       accept(menu.candidates[0], for: menu.word)
       return true
     }
     let prefix = menu.completion.commonPrefix
-    // Insert the prefix only if it keeps all that was typed, which the prefix of inexact matches may not.
+    // Insert the prefix only if it is longer than the word and keeps every typed character. Inexact matches may not.
     guard menu.word.isShorter(than: prefix), menu.word.abbreviates(prefix) else { return false }
     let word = menu.word.replaced(with: prefix)
     self.menu?.word = word

@@ -6,17 +6,17 @@ struct HistoryWalk {
   let typed: UndoStack.State
   /// The text that an entry must contain.
   let substring: String
-  /// The position of the shown entry in the history.
+  /// The index of the shown entry in the history; the number of entries if the typed line is shown.
   var position: Int
-  var shown: [Unicode.Scalar]
+  var shown: [Unicode.Scalar]  // The line as the walk left it, to detect edits.
 }
 
 /// A word that Alt-. has inserted, and that the next Alt-. replaces.
 struct InsertedWord {
-  /// The position in the history of the entry that it is from.
+  /// The index of the history entry that the word comes from.
   var position: Int
   var length: Int
-  /// The line after it was inserted.
+  /// The line after the word was inserted.
   var line: UndoStack.State
 }
 
@@ -55,7 +55,7 @@ extension EditLoop {
     return UInt8(CC_REFRESH)
   }
 
-  /// The walk after its next step; nil at the end of the history.
+  /// Moves the walk to the next entry that matches and differs from the shown line; nil at the end of the history.
   private func neighbour(of walk: HistoryWalk, by step: Int) -> HistoryWalk? {
     let entries = history.entries
     let shown = String(String.UnicodeScalarView(walk.shown))

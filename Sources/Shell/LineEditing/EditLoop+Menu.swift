@@ -35,7 +35,7 @@ extension EditLoop {
     return true
   }
 
-  /// True if Escape goes to libedit: in vi mode if there is no selection to cancel, in emacs mode if it is an Alt key.
+  /// True if libedit gets Escape: in vi mode if nothing is selected, in emacs mode if a key follows at once (Alt-KEY).
   private var isEscapeForLibedit: Bool {
     editline_uses_vi(line) != 0 ? menu?.selection == nil : decoder.hasPendingInput
   }
@@ -100,7 +100,7 @@ extension EditLoop {
     previewRequest = PreviewRequest(id: lastTaskID, task: task)
   }
 
-  /// The menu leaves half of a normal screen for earlier output and watch events.
+  /// The room for the menu: at most half of the screen or 6 rows, whichever is more, to keep earlier output visible.
   func menuSize(below content: Layout.Content) -> CompletionMenu.Size {
     let freeRows = screen.rows - Layout(content, columns: screen.columns).rows.count
     let limit = max(screen.rows / 2, 6)

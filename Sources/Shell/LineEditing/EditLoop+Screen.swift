@@ -8,7 +8,7 @@ extension EditLoop {
     if !update.isEmpty { SystemCalls.write(update, to: output) }
   }
 
-  /// Prints complete lines above the current one, which moves down.
+  /// Prints complete lines above the line being edited, which moves down.
   func show(above text: String) {
     let update = painter.erase() + text + painter.paint(layout(), columns: screen.columns, height: screen.rows)
     SystemCalls.write(update, to: output)
@@ -62,7 +62,7 @@ extension EditLoop {
     }
     if let historySearch {
       content.statusStart = content.line.count
-      content.line += "\n\(historySearch.status)".unicodeScalars
+      content.line += "\n\(historySearch.status)".unicodeScalars  // A search shows its status below the line.
     } else if let pendingViSearch {
       content.statusStart = content.line.count
       content.line += "\n\(pendingViSearch.status)".unicodeScalars

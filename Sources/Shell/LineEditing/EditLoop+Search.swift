@@ -26,9 +26,8 @@ struct HistorySearch {
 
   func text(at position: Int, of entries: [String]) -> String { position < entries.count ? entries[position] : typed }
 
-  /// Adds a step to the nearest entry that contains the word.
-  ///
-  /// - Parameter skipsShown: true to pass over the shown entry and its copies.
+  /// Appends a step that shows the nearest entry containing `word`, or that stays in place if there is none. With
+  /// `skipsShown`, it passes over the shown entry and its copies.
   mutating func find(_ word: String, backward: Bool, skipsShown: Bool, in entries: [String]) {
     var step = current
     step.word = word

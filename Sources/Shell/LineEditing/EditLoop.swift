@@ -3,9 +3,9 @@ import CEditline
 
 /// The edit thread. Only this thread calls libedit, reads the terminal, and writes to it while a line is edited.
 ///
-/// libedit handles the line, the cursor, the kill buffer and the key maps, but its screen output is
-/// discarded. Instead, `Painter` draws the line after each key. So the editor always knows what is on the screen. It
-/// can print text above the line, and show hints and candidates.
+/// libedit handles the line, the cursor, the kill buffer and the key maps, but its screen output is discarded. Instead,
+/// `Painter` draws the line after each key. The editor therefore always knows what is on the screen, and can print text
+/// above the line and show hints and completion candidates.
 ///
 ///     keys -> KeyDecoder -> key or KeyBinding -> libedit's commands -> el_wline -> Layout -> Painter -> one write
 ///
@@ -21,7 +21,7 @@ final class EditLoop {
 
   /// Requests that arrived while an earlier request was being served.
   private var waiting: [Mailbox.Message] = []
-  /// Messages that arrived together with the current request. They must not wait for its result.
+  /// Messages that were queued behind the current request. They are handled while its line is still being edited.
   private var arrivedWithRequest: [Mailbox.Message] = []
   /// Called at the end of the thread.
   private var onClose: (() -> Void)?
@@ -34,16 +34,16 @@ final class EditLoop {
   var screen = (columns: 80, rows: 24)
   /// Called whenever the line is drawn.
   var prompt: @Sendable () -> Prompt = { Prompt("") }
-  /// The rest of a history entry, suggested after this line.
+  /// The text that is suggested (`rest`), and the line after which it is shown.
   var suggestion: (line: [Unicode.Scalar], rest: String)?
   /// Suggested while the next line is empty.
   var emptyLineSuggestion: String?
   var menu: CompletionMenu?
-  var pasted = ""
+  var pasted = ""  // The text that the `etch-insert-paste` command inserts next.
   /// The text that the current line begins with, until it is inserted.
   private var start: LineStart?
-  /// The line's length after text was last typed. A suggestion is shown only at this length, because after recalling
-  /// or deleting it would look like a part of the line.
+  /// The line's length after text was last typed. A suggestion is shown only at this length, because after a deletion
+  /// or a recall from the history it would look like a part of the line.
   var typedLength: Int?
   /// True until the next key if Tab has inserted a final slash.
   var isAfterCompletedSlash = false
@@ -71,7 +71,7 @@ final class EditLoop {
   var commandTexts: [UnsafeMutableBufferPointer<wchar_t>] = []
 
   private var currentRequest: Int?
-  /// Includes requests not yet received, if their task was already cancelled.
+  /// The IDs of cancelled requests. A cancellation can arrive before its request.
   private var cancelledRequests: Set<Int> = []
   private var isClosing = false
 
@@ -93,7 +93,7 @@ final class EditLoop {
     self.output = output
     self.mailbox = mailbox
     CharacterSet.prepare()
-    // This must come first, because libedit restores the modes that it finds now.
+    // Save the terminal's modes before libedit starts, because libedit later restores the modes that it finds now.
     TerminalGuard.take(input)
     guard let nullFile = fopen("/dev/null", "r+"),
       let line = el_init_fd(configuration.programName, nullFile, nullFile, nullFile, input, output, output)
@@ -108,7 +108,6 @@ final class EditLoop {
       limit: configuration.historyLimit)
   }
 
-  /// The main function of the thread.
   func run() {
     setUp()
     while onClose == nil {
@@ -282,7 +281,7 @@ final class EditLoop {
   private func nextCharacter() -> wchar_t? {
     isRepeatingChange = false
     restoreLongLine()
-    let needsReview = start?.isEntered == false
+    let needsReview = start?.isEntered == false  // The user must see the initial text before entering it.
     let isOffer = start?.isOffer == true  // Typing a letter replaces an offered line.
     let isEntered = insertStart()
     prepareForKey()
@@ -314,6 +313,7 @@ final class EditLoop {
           closeMenu()
           continue
         }
+        // Close the quote that Tab left open if Enter follows, unless that Enter accepts a selected candidate.
         if let quote = quoteLeftOpen.take(), key == .scalar("\r") || key == .scalar("\n"), menu?.selection == nil {
           insert(pasted: quote)
         }
@@ -321,13 +321,13 @@ final class EditLoop {
         if !passToSearch(key), !passToMenu(key), let character = character(for: key) {
           keepForUndo(before: character)
           if case .scalar(let scalar) = key, scalar.properties.generalCategory != .control, !decoder.isInSequence {
-            typedLength = lineLength + 1
+            typedLength = lineLength + 1  // libedit has yet to insert the character.
           }
           return character
         }
       }
       takeLateCompletion()
-      // Don't draw or send requests if more keys are waiting.
+      // Draw and fetch the menu's data only when no more keys are waiting.
       if !poll(forInput: true, milliseconds: 0).input {
         fetchForMenu()
         show()
@@ -359,6 +359,7 @@ final class EditLoop {
   /// it restores that line, the remaining characters are zeros.
   private static let keptLength = 1024
 
+  /// Repairs a line that libedit has restored with such zeros, by taking its full text from the undo stack.
   private func restoreLongLine() {
     let info = el_wline(line)!.pointee
     guard info.lastchar - info.buffer > Self.keptLength, info.lastchar[-1] == 0 else { return }
@@ -401,7 +402,7 @@ final class EditLoop {
   func waitForForeground() { mailbox.waitForForeground(of: input, printingTo: output) }
 
   private static func milliseconds(until time: ContinuousClock.Instant) -> Int32 {
-    let rest = max(time - .now, .zero)
+    let rest = max(time - .now, .zero)  // Rounded up below, so that the wait never ends before `time`.
     return Int32(rest.components.seconds) * 1000 + Int32(rest.components.attoseconds / 1_000_000_000_000_000) + 1
   }
 

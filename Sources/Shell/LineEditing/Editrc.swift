@@ -3,9 +3,9 @@ import CEditline
 
 /// The user's settings for libedit, in the file named by EDITRC or in ~/.editrc.
 ///
-/// The lines are passed to libedit one by one, because `bind -v` and `bind -e` reset all keys. Ours must then be bound
-/// again before the next line, which may change them. In a `bind` for a key such as Up, its escape sequence is replaced
-/// by the character that stands for this key here (``KeyBinding``).
+/// The lines are passed to libedit one by one, because `bind -v` and `bind -e` reset all keys, and etch must restore
+/// its defaults before the next line can override them. If a line binds a key such as Up, the key's escape sequence is
+/// replaced by its ``KeyBinding`` character, which is what libedit receives for that key.
 enum Editrc {
   static func source(into line: OpaquePointer, of program: String) {
     guard let path = path(), let bytes = SystemCalls.contents(of: path, limit: .small) else { return }
@@ -50,8 +50,8 @@ enum Editrc {
     return String(decoding: characters.map { UInt32(truncatingIfNeeded: $0) }, as: UTF32.self)
   }
 
-  /// Replaces keys in `bind "^[[A" ed-search-prev-history` and `bind -k up ed-search-prev-history`, and
-  /// libedit's slow or unsafe commands by the ones in ``KeyBinding/defaults``.
+  /// Rewrites a line for etch: keys such as `"^[[A"` and `-k up` become ``KeyBinding`` characters, and libedit's slow
+  /// or unsafe commands become their replacements from ``KeyBinding/defaults``.
   private static func translated(_ command: String) -> String {
     command
       .replacing("em-inc-search-", with: "etch-search-")
@@ -71,7 +71,7 @@ enum Editrc {
     key.flatMap(KeyBinding.init).map { String(UnicodeScalar($0.rawValue)) }
   }
 
-  /// The names that libedit takes from terminfo.
+  /// The key names that `bind -k` accepts, which libedit takes from terminfo.
   private static let namedKeys: [String: Key] = [
     "up": .up, "down": .down, "left": .left, "right": .right, "home": .home, "end": .end, "delete": .delete,
   ]

@@ -23,7 +23,7 @@ public final class FullScreen: Sendable {
     var isActive = false
   }
 
-  /// Messages to the thread that reads the keys.
+  /// Messages to the thread that reads the keys: SIGWINCH, SIGCONT, and a call of ``end()``.
   private enum Message: UInt8 {
     case resized, continued, end
   }
@@ -67,7 +67,7 @@ public final class FullScreen: Sendable {
 
   /// Takes the terminal. Other programs must not read from it until ``end()``.
   public func begin() {
-    let ownsGuard = !TerminalGuard.isTaken
+    let ownsGuard = !TerminalGuard.isTaken  // A line editor may have saved the terminal's modes already.
     if ownsGuard { TerminalGuard.take(input) }
     enter()
     // Discard messages from signals that arrived while another program had the terminal.

@@ -47,7 +47,7 @@ final class History {
   private func remember(_ entry: String) {
     guard entry != entries.last else { return }
     entries.append(entry)
-    if entries.count >= 2 * limit { entries.removeFirst(entries.count - limit) }
+    if entries.count >= 2 * limit { entries.removeFirst(entries.count - limit) }  // Trims in batches.
     editline_history_enter(editlineHistory, wide(entry))
   }
 }

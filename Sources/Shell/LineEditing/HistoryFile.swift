@@ -50,7 +50,7 @@ struct HistoryFile {
     let start = end == 0 ? HistoryText.header + "\n" : missingNewline
     guard SystemCalls.write(start + HistoryText.encode(entry) + "\n", to: descriptor) else { throw failure() }
     count += 1
-    if count > limit + max(limit / 4, 16) { try trim(descriptor) }
+    if count > limit + max(limit / 4, 16) { try trim(descriptor) }  // The margin keeps rewrites rare.
   }
 
   /// True for a special file, such as a link to /dev/null that turns the history off. It is left alone, because

@@ -34,8 +34,7 @@ public final class InterruptSource: Sendable {
     }
   }
 
-  /// Runs `body`. Each Ctrl-C meanwhile calls `onInterrupt` on any thread. If calls are nested, the innermost handler
-  /// is used.
+  /// Runs `body`. Each Ctrl-C meanwhile calls `onInterrupt` on any thread. Nested calls use the innermost handler.
   public func handling<Result, Failure: Error>(
     _ onInterrupt: @escaping @Sendable () -> Void, isolation: isolated (any Actor)? = #isolation,
     _ body: () async throws(Failure) -> Result

@@ -1,18 +1,18 @@
 import CEditline
 
-/// Keys other than characters. libedit looks up commands by characters below 256, so these keys use the codes of the C1
-/// control characters, which can't be typed. They are bound in both key maps.
+/// The characters that libedit receives for keys such as Up. libedit looks up commands by characters below 256, so
+/// these are the C1 control codes, which can't be typed. They are bound in the normal and in vi's command key map.
 ///
-/// Their escape sequences aren't bound, because ESC would then be a prefix, and vi's command mode would wait for the
-/// next key.
+/// The keys' escape sequences aren't bound, because ESC would then be a prefix, and vi's command mode would wait for
+/// the next key.
 enum KeyBinding: UInt8, CaseIterable {
   case previousHistory = 0x80, nextHistory, previousLine, nextLine
   case left, right, home, end, delete, deleteWord, wordLeft, wordRight
   case searchPrevious, searchNext
   case acceptSuggestion, insertPaste, suspend
-  /// Not a key: libedit's command for ``end`` in vi's command mode.
+  /// Not a key: `etch-last-character` sends this to run libedit's `ed-move-to-end`.
   case lastCharacter
-  /// Not a key: libedit's command for vi's `.`.
+  /// Not a key: `etch-vi-redo` sends this to run libedit's `vi-redo`.
   case repeatChange
 
   /// The default binding of a key; nil for characters, pasted text and Shift-Tab.

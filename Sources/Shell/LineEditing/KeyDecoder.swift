@@ -16,8 +16,7 @@ public enum Key: Sendable, Equatable {
 ///     1b                     ESC, nothing after it   .scalar(ESC), after `expire` was called
 ///     1b 5b 32 30 30 7e …    ESC [ 200 ~ … ESC [ 201 ~   .paste(…)
 ///
-/// A single ESC looks like the start of a sequence. The caller must wait for `timeout`, then call `expire` if nothing
-/// followed.
+/// A single ESC looks like the start of a sequence, so the caller must call `expire` if `timeout` passes without input.
 struct KeyDecoder {
   private var bytes: [UInt8] = []
   private var head = 0  // The index of the first byte that is not yet decoded.
@@ -50,7 +49,7 @@ struct KeyDecoder {
   /// Call this if the last key was used on its own, so that it doesn't change the meaning of the next one.
   mutating func endSequence() { lastKeyWasPrefix = false }
 
-  /// Nothing followed in time, so pending input is decoded as it is.
+  /// Reports that `timeout` has passed without input, so that `next()` decodes incomplete input as it is.
   mutating func expire() { isExpired = true }
 
   /// Whether Ctrl-C is in the input not yet decoded.
@@ -96,7 +95,7 @@ struct KeyDecoder {
       case UInt8(ascii: "O"):
         guard head + 2 < bytes.count else { return isExpired ? takeByte() : nil }
         let sequence = bytes[(head + 2)..<(head + 3)]
-        guard bytes[head + 2] >= 0x20 else {
+        guard bytes[head + 2] >= 0x20 else {  // A control character ends this sequence too.
           head += 2
           continue
         }
@@ -119,7 +118,7 @@ struct KeyDecoder {
     return .scalar(Unicode.Scalar(bytes[head]))
   }
 
-  /// The position after the sequence that starts at `head`; nil if it is incomplete.
+  /// The position after the `ESC [` sequence at `head`; nil if it is incomplete. Bytes 0x20 to 0x3f are parameters.
   private func endOfControlSequence() -> Int? {
     for index in (head + 2)..<bytes.count where !(0x20...0x3f).contains(bytes[index]) {
       return index + 1
@@ -176,10 +175,11 @@ struct KeyDecoder {
     (0xc2...0xf4).contains(bytes.first!) && bytes.dropFirst().allSatisfy { (0x80...0xbf).contains($0) }
   }
 
-  /// Moves input to the paste up to its end marker. Returns the text if the marker was found.
+  /// Appends the input to `pasted`. At the end marker, returns the pasted text and keeps what follows as input.
   private mutating func nextPaste() -> String? {
     let endMarker = Array("\u{1b}[201~".utf8)
     pasted!.append(contentsOf: bytes[head...])
+    // Search the new bytes, and the last old ones too, because the marker may be split between two reads.
     let searchFrom = max(0, pasted!.count - (bytes.count - head) - endMarker.count)
     head = bytes.count
     var index = searchFrom

@@ -84,15 +84,15 @@ struct Layout: Equatable {
       content.hint.truncated(to: columns - column).forEach(add)
     }
 
-    let gap = columns - 1 - content.right.width - rows[0].width
+    let gap = columns - 1 - content.right.width - rows[0].width  // The last column stays empty.
     if rows.count == 1 && !content.right.isEmpty && gap >= 2 {
       rows[0] += Array(repeating: Cell(text: " ", width: 1, style: .plain), count: gap) + content.right
     }
     for row in content.below { rows.append(row.truncated(to: columns - 1)) }
   }
 
-  /// Selects the `height` rows around the cursor, moving as little as possible from `start`. The cursor's row is then
-  /// relative to the first of them.
+  /// Selects `height` rows that include the cursor, scrolling as little as possible from the previous first row,
+  /// `start`. Returns those rows, with the cursor relative to them, and the index of the new first row.
   func window(height: Int, from start: Int) -> (layout: Layout, start: Int) {
     guard rows.count > height else { return (self, 0) }
     let startShowingCursor = max(min(start, cursorRow), cursorRow - height + 1)

@@ -67,8 +67,7 @@ public final class LineEditor: Sendable {
     post(.close {})
   }
 
-  /// Reads a line. Cancelling the task cancels the line like Ctrl-C. Only one line is read at a time; a second call
-  /// waits.
+  /// Reads a line, after any earlier call has finished. Cancelling the task cancels the line like Ctrl-C.
   ///
   /// - Parameters:
   ///   - prompt: evaluated on the edit thread whenever the line is drawn, so it can change; see ``promptChanged()``.
@@ -95,7 +94,7 @@ public final class LineEditor: Sendable {
     if !post(.print(text)) { SystemCalls.write(text, to: output) }
   }
 
-  /// Suggests a line while the next one is empty. The user can take it like a suggestion from the history.
+  /// Shows `line` as a suggestion while the next prompt is empty. The user accepts it like one from the history.
   public func suggest(_ line: String) { post(.suggest(line)) }
 
   /// Evaluates the prompt again and redraws it.

@@ -4,11 +4,11 @@ import Synchronization
 final class Mailbox: Sendable {
   enum Message: Sendable {
     case print(String)
-    /// Called when all previous messages were handled.
+    /// The closure is called once all previous messages have been handled.
     case flush(@Sendable () -> Void)
     case read(Request<Input>)
     case readSecret(Request<String?>)
-    /// The task that made this request was cancelled.
+    /// The task that made the request with this ID was cancelled.
     case cancel(Int)
     case completed(Int, Completion)  // A completion search's ID and result.
     case previewed(Int, String?)  // A preview request's ID and result.

@@ -52,7 +52,7 @@ struct MenuGrid {
     return cells
   }
 
-  /// The label, truncated at its end. If it would then look like a neighbour, its middle is cut out instead.
+  /// The label, truncated at its end. If an adjacent label begins with the same text, the middle is cut out instead.
   private func label(at index: Int) -> [Cell] {
     let display = candidates[index].display
     let cells = Cell.cells(plain: display.unicodeScalars)

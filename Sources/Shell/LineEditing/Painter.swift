@@ -65,8 +65,7 @@ struct Painter {
     windowStart = 0
   }
 
-  /// Removes the rows after the width of the screen has changed, assuming that the terminal wrapped them, as almost all
-  /// do.
+  /// Removes the rows after a resize. It assumes that the terminal has rewrapped them, as almost all terminals do.
   mutating func eraseAfterResize(columns newColumns: Int) -> String {
     guard isShowing else { return "" }
     let rowsAbove = shown[..<row].reduce(0) { $0 + max(1, ($1.width + newColumns - 1) / newColumns) }

@@ -7,7 +7,7 @@ public struct Prompt: Sendable, Equatable {
   public var continuation: String
   /// True if the line is a command, not an answer. Only commands are highlighted and can open in an external editor.
   public var isForCommand: Bool
-  /// True if all that was typed before this prompt is dropped, so that it can't be taken for the answer.
+  /// True for a question. Keys typed before it appears are dropped, so that they can't be taken for the answer.
   public var isQuestion = false
 
   public init(question: String) {

@@ -1,12 +1,11 @@
 import Platform
 import Synchronization
 
-/// Restores the terminal's modes, even if the process ends while a line is edited: by `exit`, a fatal signal or a
-/// crash.
+/// Restores the terminal's modes, even if `exit`, a fatal signal or a crash ends the process while a line is edited.
 ///
 /// The guard is active from `take` to `release`. It handles only signals that have no other handler.
 package enum TerminalGuard {
-  /// Read by a signal handler, which can't take a lock. Modes and descriptor are written before `isArmed` is set.
+  /// A signal handler reads this state without a lock, so `modes` and `descriptor` are written before `isArmed`.
   private struct Saved: ~Copyable {
     var modes = termios()
     var descriptor: Int32 = 0
@@ -43,7 +42,7 @@ package enum TerminalGuard {
     #endif
   }
 
-  /// From now on, the current modes are restored when the process ends.
+  /// Saves the terminal's current modes, to be restored by `release` or when the process ends.
   ///
   /// Also disables Ctrl-S, which stops the terminal's output, even between lines. Otherwise, if it is pressed just
   /// before a line is read, the editor would wait for a Ctrl-Q that the user doesn't know about.

@@ -17,7 +17,7 @@ struct UndoStack {
   /// The number of characters above which the oldest states are dropped. The newest state is always kept.
   private static let sizeLimit = 1 << 20
 
-  /// Call this before each key, with the state that the key may change.
+  /// Saves the line's state before a key, unless the key continues a typed word. Call this before each key.
   ///
   /// - Parameter isInSequence: true if an earlier key, such as Ctrl-X, has changed the meaning of this one.
   mutating func keep(before key: Unicode.Scalar, isInSequence: Bool = false, _ state: () -> State) {

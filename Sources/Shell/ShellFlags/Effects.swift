@@ -11,7 +11,6 @@ package struct Effects: OptionSet, Sendable {
   package static let writesKeys = Effects(rawValue: 1 << 0)
   /// Changes something that `undo` can't revert: leases, locks, users, members, the history.
   package static let administers = Effects(rawValue: 1 << 1)
-  /// Undoes an earlier command.
   package static let undoes = Effects(rawValue: 1 << 2)
   /// Reads local files. A file parameter or flag implies this, unless the command writes files.
   package static let readsFiles = Effects(rawValue: 1 << 3)
@@ -32,9 +31,7 @@ package struct Effects: OptionSet, Sendable {
   package static let readsKeys = Effects(rawValue: 1 << 12)
   /// Saves a backup of the node's keys.
   package static let backsUp = Effects(rawValue: 1 << 13)
-  /// Reports whether the cluster is healthy.
   package static let judgesHealth = Effects(rawValue: 1 << 14)
-  /// Maintains the cluster's storage.
   package static let maintains = Effects(rawValue: 1 << 15)
   /// Switches the session to another cluster or user, on which the following lines depend.
   package static let connects = Effects(rawValue: 1 << 16)

@@ -19,7 +19,6 @@ package struct Flag: Sendable {
   package var makesKeysLiteral = false
   /// True if the flag is accepted only for compatibility.
   package var isIgnored = false
-  /// The effects that the flag adds to its command's.
   package var effects: Effects = []
   /// Overrides the ``placeholder`` that the flag's name and kind suggest.
   var valueName: String?
@@ -74,7 +73,7 @@ package struct Flag: Sendable {
     }
   }
 
-  /// The name of the flag's value in help and hints. Most flags end in a word for it: `--wal-dir=DIR`.
+  /// The name of the flag's value in help and hints. The last word of the flag's name often gives it: `--wal-dir=DIR`.
   package var placeholder: String {
     if let valueName { return valueName }
     let nouns: [Substring] = ["dir", "endpoints", "name", "password", "token", "urls", "user", "value", "version"]
@@ -94,7 +93,6 @@ package struct Flag: Sendable {
     return needsValue ? "\(names)=\(placeholder)" : "\(names)[=\(placeholder)]"
   }
 
-  /// The summary, with the default if there is one.
   package var explanation: String { summary + (fallback.isEmpty ? "" : " (default \(fallback))") }
 }
 

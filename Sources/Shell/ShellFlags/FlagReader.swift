@@ -35,7 +35,7 @@ package struct FlagReader {
           position += 1
         }
       } catch var error {
-        // The user may have meant another tool's -w, so explain both.
+        // An invalid -w may have been meant as another tool's -w, so the remedy explains both meanings.
         if flag.name == GlobalFlags.format.flag.name, let advice = remedy(forGlobal: flag, in: word) {
           error.remedy = "-w takes an output format (\(flag.placeholder)); \(advice)"
         }
@@ -60,7 +60,7 @@ package struct FlagReader {
 
   private typealias Visitor = (Flag, _ inlineValue: ArraySlice<UInt8>?) throws(ShellError) -> Void
 
-  /// Whether these are the flags that start etch. They include `--from-snapshot`, and no command is known yet.
+  /// Whether this reads the flags that start etch: no command is known yet, and only that list has `--from-snapshot`.
   private var isReadingLaunchFlags: Bool {
     commandName == nil && flags.contains { $0.name == GlobalFlags.snapshot.flag.name }
   }
@@ -137,6 +137,7 @@ package struct FlagReader {
   /// The remedy for a flag that users know from another tool; nil if ``FlagSpelling`` has no entry for it.
   private func remedy(forSpelling name: String) -> String? {
     let spellings = FlagSpelling.all(of: commandName ?? (isReadingLaunchFlags ? FlagSpelling.program : ""))
+    // A spelling that ends in `=` stands for the flag with any value.
     for spelling in spellings where spelling.names.contains(name) || spelling.names.contains("\(name)=") {
       switch spelling.replacement {
       case .advice(let advice): return advice
@@ -144,7 +145,7 @@ package struct FlagReader {
       case .firstArgument(let added):
         let step = added.isEmpty ? "omit \(name)" : "replace \(name) with \(added)"
         return "\(step), and pass its value as the first argument"
-      case .flags(let text), .resembles(let text):
+      case .flags(let text), .resembles(let text):  // Suggest etch's flag by its long name, if the command has it.
         let firstWord = text.prefix { $0 != " " }
         guard let longName = lastFlag(in: Word(String(firstWord)))?.flag.name else { continue }
         return remedy(meant: longName + text.dropFirst(firstWord.count))

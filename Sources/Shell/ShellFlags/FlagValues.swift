@@ -9,7 +9,7 @@ package struct FlagValues: Sendable {
     case integer(Int64)
     case duration(Duration)
     case bytes([UInt8])
-    /// As typed; which key it names depends on the session's directory. See ``resolvingKeys(by:)``.
+    /// A key as typed. The full key depends on the session's directory; see ``resolvingKeys(by:)``.
     case key([UInt8])
     /// A revision such as `now` or `5m`, with the error to throw where only numbers are allowed.
     case revision(TypedRevision, refusal: ShellError)
@@ -30,13 +30,11 @@ package struct FlagValues: Sendable {
 
   package var isEmpty: Bool { entries.isEmpty }
 
-  /// The flag's value, or its default when it was not given.
   package subscript<Value>(flag: TypedFlag<Value>) -> Value { given(flag) ?? flag.fallback }
 
   // A faster, non-generic overload: across modules, the generic subscript looks up type metadata on every call.
   package subscript(flag: TypedFlag<Bool>) -> Bool { given(flag) ?? flag.fallback }
 
-  /// The flag's value; nil when it was not given.
   @_specialize(where Value == Bool)
   @_specialize(where Value == Duration)
   package func given<Value>(_ flag: TypedFlag<Value>) -> Value? {
@@ -55,7 +53,7 @@ package struct FlagValues: Sendable {
     return position(of: flag.flag.name).map { entries[$0].word }
   }
 
-  /// The flag's value if it is a time or `now`, otherwise nil. Call this first: reading those as a number traps.
+  /// The flag's value if it is a time or `now`, otherwise nil. Call this before the subscript, which traps for those.
   package func revision(of flag: TypedFlag<Int64>, isAllowed: (TypedRevision) -> Bool) throws(ShellError)
     -> TypedRevision?
   {

@@ -23,6 +23,7 @@ package enum NearMiss {
       var current = [i + 1]
       current.reserveCapacity(b.count + 1)
       for j in b.indices {
+        // The cheapest of a deletion, an insertion and a substitution; or else a swap.
         var cost = min(last[j + 1] + 1, current[j] + 1, last[j] + (a[i] == b[j] ? 0 : 1))
         if i > 0, j > 0, a[i] == b[j - 1], a[i - 1] == b[j] { cost = min(cost, beforeLast[j - 1] + 1) }
         current.append(cost)

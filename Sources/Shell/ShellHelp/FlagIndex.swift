@@ -1,7 +1,7 @@
 import ShellCore
 import ShellFlags
 
-/// Looks up flags and settings for `help`: one flag by its name (`help --ssh`), or all with a word (`help timeout`).
+/// Looks up flags and settings for `help`, by their full name (`help --ssh`) or by a word in it (`help timeout`).
 struct FlagIndex {
   let table: CommandTable
   let layout: HelpLayout

@@ -4,7 +4,6 @@ import ShellCore
 struct HelpDocument: Sendable {
   /// The argument of `help` that shows the command or the page.
   let name: String
-  /// The description in the list of answers.
   let summary: String
   /// Nil for a command, and for a page's introduction.
   let heading: String?

@@ -36,7 +36,6 @@ package struct HelpLayout {
     return list(flags.map { ($0.shorthand == nil ? indent + $0.usage : $0.usage, $0.explanation) })
   }
 
-  /// Each group of flags under its title.
   package func lists(of groups: [GlobalFlags.Group]) -> String {
     groups.map { "\($0.title)\n" + list(of: $0.flags) }.joined(separator: "\n")
   }
@@ -47,8 +46,8 @@ package struct HelpLayout {
     return label + text.lines(fitting: width - label.count).joined(separator: "\n" + indent) + "\n"
   }
 
-  /// Refills the prose of a command's details. An indented line is either a table row, whose last column is wrapped,
-  /// or an example, which is never broken.
+  /// Refills the prose of a command's details. An indented line with a gap of two spaces is a table row, whose last
+  /// column is wrapped if it gets at least half the width. Other indented lines, such as examples, are never broken.
   func details(_ text: String) -> String {
     var result = ""
     var lines = text.split(separator: "\n", omittingEmptySubsequences: false)[...]

@@ -16,7 +16,8 @@ package struct HelpPage {
 
   private var hasManual: Bool { table.program == .etch }
 
-  /// Help for a group (`@keys`), command, finding, flag, variable, family (`lease`) or error. Other text is a search.
+  /// Help for a group (`@keys`), a command, a finding of `health`, a flag, an environment variable, a family of
+  /// subcommands (`lease`) or an error message. Any other text is searched for.
   package func text(for words: [Word]) throws(ShellError) -> String {
     guard let first = words.first else { return overview() }
     let query = words.map(\.text).joined(separator: " ")
@@ -41,7 +42,8 @@ package struct HelpPage {
     if hasManual, let section = KnownError.found(in: query)?.section { return self.text(of: section) }
 
     let answers = HelpSearch(table: table).answers(for: query)
-    // `help snapshot backup` is a search, but `help snapshot svae` is a typo.
+    // If no answer matches all words after a family's name, report a mistyped subcommand. So `help snapshot backup` is
+    // a search, but `help snapshot svae` is a typo.
     if !family.isEmpty, !answers.contains(where: \.matchesAllWords) {
       throw CommandTable.unknownSubcommand(first.text, family, first, [words[1]])
     }

@@ -5,7 +5,8 @@ import Vocabulary
 /// Finds commands and manual pages by subject: `help backup`, `help disk full`, `help certificate expiry`.
 ///
 /// Ranks every command and every section of the manual by the words of the query. Rare words count more than common
-/// ones, and headings more than body text. ``HelpTopics`` and the glossary add words that the texts don't use.
+/// ones, and headings more than body text. ``HelpTopics`` and the glossary also "recommend" commands and pages for
+/// certain words, which finds them even if their texts don't use those words.
 struct HelpSearch {
   struct Answer {
     /// The argument of `help` that shows the command or the page.
@@ -16,8 +17,7 @@ struct HelpSearch {
     let matchesAllWords: Bool
     fileprivate let score: Double
 
-    /// True if the section's heading has every word of the query. A section that just mentions the words may be about
-    /// anything.
+    /// True if the section's heading has every word of the query. A mere mention in its text says little.
     func hasHeading(about query: SearchText) -> Bool {
       guard let heading else { return false }
       return query.share(foundIn: SearchText(heading)) == 1
@@ -35,7 +35,7 @@ struct HelpSearch {
     let stem: String
     /// The inverse document frequency.
     let rarity: Double
-    /// The relevance of the commands and pages that the topics and the glossary recommend for the word.
+    /// The relevance of each command and page that ``HelpTopics`` or the glossary recommends for the word, by name.
     let recommendations: [String: Double]
   }
 
@@ -102,7 +102,7 @@ struct HelpSearch {
         relevance *= Self.decay
       }
     }
-    // Skip the topics of a known phrase's single words: `certificate expiry` is not about the expiry of leases.
+    // If the glossary defines the phrase, ignore the topics of its words: `certificate expiry` is not about leases.
     let isKnownPhrase = query.stems.count != 1 && GlossaryEntry.defining(query) != nil
     if !isKnownPhrase {
       for (words, names) in Self.topics where words.contains(queryStem) {

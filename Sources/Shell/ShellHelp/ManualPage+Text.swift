@@ -39,7 +39,7 @@ extension ManualPage {
     }
   }
 
-  /// Columns as wide as their widest cell. The last one takes the rest of the line and is wrapped. Backticks are
+  /// Lays out a table in columns as wide as their widest cell. The last one is wrapped to fit the line. Backticks are
   /// removed, because the columns already set commands apart.
   private func lines(of table: [[String]], width: Int) -> [String] {
     let allRows = table.map { row in row.map { plain($0).replacing("`", with: "") } }

@@ -61,7 +61,7 @@ package struct ManualPage: Sendable {
     return words.first.flatMap(named)?.section(matching: SearchText(words.dropFirst().joined(separator: " ")))
   }
 
-  /// The section that has this heading. Nil if several have it. A term's definition in the glossary doesn't count.
+  /// The section with this heading, or nil if several have it. The glossary's definition of the term doesn't count.
   static func section(titled title: String) -> ManualPage? {
     let query = SearchText(title)
     let isDefined = GlossaryEntry.defining(query) != nil

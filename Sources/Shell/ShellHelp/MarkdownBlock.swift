@@ -8,7 +8,6 @@ enum MarkdownBlock: Equatable, Sendable {
   /// Rows of cells. The first has the headings, which are empty if the table has none.
   case table([[String]])
 
-  /// The content without its layout.
   var text: String {
     switch self {
     case .heading(_, let text), .paragraph(let text, _): text

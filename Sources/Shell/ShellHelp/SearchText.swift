@@ -4,7 +4,6 @@ struct SearchText: Sendable {
   let stems: [String]
   private let counts: [String: Int]
 
-  /// Words that say nothing about the subject.
   private static let stopWords: Set<String> = [
     "a", "an", "and", "are", "as", "at", "be", "by", "can", "do", "does", "etcd", "etch", "for", "from", "how", "i",
     "if", "in", "is", "it", "its", "md", "my", "of", "on", "or", "s", "that", "the", "this", "to", "use", "using",

@@ -24,12 +24,12 @@ package final class InputFile: Sendable {
   /// How many more pieces may be read ahead. `init` signals it up from zero to `depth`, because a semaphore must not
   /// be destroyed below its initial value.
   private let freeSlots = DispatchSemaphore(value: 0)
-  /// Without O_NONBLOCK, opening a named pipe would wait for a writer, and Ctrl-C could not end that.
+  /// The flags for `open`. Without O_NONBLOCK, a named pipe would wait for a writer, and Ctrl-C could not end that.
   static let openFlags = O_RDONLY | O_CLOEXEC | O_NONBLOCK
   private static let pieceSize = 256 << 10
   private static let depth = 4
 
-  /// - Parameter isOwned: closes the descriptor at the end.
+  /// - Parameter isOwned: true to close the descriptor at the end.
   package init(descriptor: Int32, name: String, isOwned: Bool = false) {
     self.descriptor = descriptor
     self.name = name
@@ -93,7 +93,6 @@ package final class InputFile: Sendable {
     return piece.isEmpty ? nil : piece
   }
 
-  /// True if the next bytes have been read ahead.
   package var hasPiece: Bool { state.withLock { !$0.pieces.isEmpty } }
 
   /// Resumes reading after Ctrl-D at this terminal.

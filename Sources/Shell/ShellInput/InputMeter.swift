@@ -6,7 +6,7 @@ import ShellLanguage
 ///
 /// The estimates are a little above the measured peaks, which include the room that growing arrays keep in reserve.
 package struct InputMeter {
-  /// Text is copied as it is split into lines, validated and parsed.
+  /// How many copies of a text exist while it is split into lines, validated and parsed.
   private static let copiesOfText = 6
   private static let bytesPerValue = 200
   private static let bytesPerItem = 900

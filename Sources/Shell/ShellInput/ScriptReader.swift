@@ -155,17 +155,16 @@ package final class ScriptReader: LineInput {
 
   package var nextLineNumber: Int { state.withLock { $0.tokenizer.line } }
 
-  /// The first line of a file that is not in UTF-8; nil if none has been read.
+  /// The number of a file's first line that is not valid UTF-8; nil if no such line has been read.
   package var firstNonUTF8Line: Int? { state.withLock { $0.decoder.firstNonUTF8Line } }
 
-  /// True if the buffer has unconsumed bytes.
   package var hasMore: Bool { state.withLock { $0.position < $0.input.count } }
 
   /// The number of unconsumed lines in the buffer, not counting blank lines and comments.
   package var unreadLineCount: Int {
     state.withLock { state in
       var lines = state.input[state.position...].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-      // The rest of a line with an error belongs to the command that failed.
+      // Don't count the rest of a line with an error, because it belongs to the command that failed.
       if state.tokenizer.isSkippingLine { lines.removeFirst() }
       return lines.count { line in
         let text = line.trimmed
@@ -174,7 +173,7 @@ package final class ScriptReader: LineInput {
     }
   }
 
-  /// The bytes that were read ahead.
+  /// Removes and returns the bytes that were read ahead.
   func takeUnread() -> [UInt8] {
     state.withLock { state in
       defer { state.position = state.input.count }
@@ -184,7 +183,7 @@ package final class ScriptReader: LineInput {
 
   /// Looks ahead for the first line that meets a condition, and returns its first words; nil if there is none.
   package func peekWords(where isWanted: ([String]) -> Bool) async throws -> [String]? {
-    // Enough for the name of a command, and the beginning of the next word.
+    // Look only at the start of each line: enough for the name of a command, and the beginning of the next word.
     let headLength = 256
     var offset = 0
     while true {

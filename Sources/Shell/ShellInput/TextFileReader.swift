@@ -39,7 +39,8 @@ package struct TextFileReader {
   }
 
   private func usesCRLineEndings(_ text: [UInt8]) -> Bool {
-    // Treat any CR before the last two bytes as a line end if the whole text would otherwise be a single comment.
+    // A text that starts with `#` and has no inner LF would be a single comment. In that case, any CR counts as a line
+    // end, except in the last two bytes, which may be a final CRLF.
     let isOneComment = text.first == UInt8(ascii: "#") && !text.dropLast().contains(Self.newline)
     if isOneComment { return text.dropLast(2).contains(Self.carriageReturn) }
     guard isFile, !text.contains(Self.newline) else { return false }

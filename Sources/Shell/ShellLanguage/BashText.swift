@@ -1,6 +1,7 @@
 /// Finds the parts of a text that Bash would interpret, such as variables and expansions, without evaluating them.
 ///
-/// For example, `2>"$dir"/'a;b'` has the variable `dir`, and its ``unquoted`` text is `2>"""/"`.
+/// For example, `2>"$dir"/'a;b'` has the variable `dir`. Its ``unquoted`` text is `2>"""/"`, where the first three `"`
+/// stand for the two double quotes and the variable, and the last one for `'a;b'`.
 public struct BashText {
   /// The text outside quotes. A `"` replaces each double quote, single-quoted string, escape and expansion.
   public private(set) var unquoted: [UInt8] = []
@@ -105,6 +106,6 @@ public struct BashText {
 }
 
 extension Word {
-  /// The word as it was typed. A generated word has no source, so `''` stands in for it unless it is bare.
+  /// The word as it was typed. A quoted word that etch has generated has no source, so `''` stands in for it.
   fileprivate var source: [UInt8] { quotedSource ?? (origin == .bare ? bytes : Array("''".utf8)) }
 }

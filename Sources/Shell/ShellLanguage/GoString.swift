@@ -53,7 +53,7 @@ public enum GoString {
       guard let scalar = Unicode.Scalar(number) else { throw badEscape() }
       value.append(contentsOf: String(Character(scalar)).utf8)
     case UInt8(ascii: "0")...UInt8(ascii: "7"):
-      position -= 1
+      position -= 1  // The "letter" is the first of three octal digits.
       guard let byte = UInt8(exactly: try digits(3, radix: 8)) else { throw badEscape() }
       value.append(byte)
     default: throw badEscape()

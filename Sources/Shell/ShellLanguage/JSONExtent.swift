@@ -18,13 +18,13 @@ struct JSONExtent {
 
   init(endsWithLine: Bool = false) { self.endsWithLine = endsWithLine }
 
-  /// True if a JSON object or array can begin with this byte.
   static func begins(with byte: UInt8?) -> Bool { byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") }
 
   private static let longestLiteralLength = "false".utf8.count
   private static let literals = ["true", "false", "null"].map { Array($0.utf8) }
 
-  /// Returns true if `byte` can be the next byte of the JSON text.
+  /// Returns true if `byte` can be the next byte of the JSON text. Only NUL, line breaks and the start of the second
+  /// line are checked. A line break is accepted outside strings, if the text so far begins like JSON.
   func continues(with byte: UInt8) -> Bool {
     if byte == 0 { return false }
     if hasCompleteLiteral { return Self.isBlank(byte) || ",]}".utf8.contains(byte) }

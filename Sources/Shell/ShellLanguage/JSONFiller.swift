@@ -36,7 +36,7 @@ struct JSONFiller {
 }
 
 extension Word.Template {
-  /// Classifies JSON text that contains a `$`. Returns nil if the text has no `$` or isn't JSON.
+  /// Tells whether text with a `$` is JSON as it stands, or only once its variables are replaced. Otherwise nil.
   init?(json text: [UInt8]) {
     guard text.contains(UInt8(ascii: "$")) else { return nil }
     var word = Word(text)

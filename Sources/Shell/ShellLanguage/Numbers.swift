@@ -2,13 +2,12 @@ import GoText
 
 /// Parses the numbers and durations in a command's arguments.
 public enum Numbers {
-  /// The reason why a text is not an integer.
   public enum Problem: String {
     case notANumber = "expected a number"
     case outOfRange = "the number does not fit into 64 bits"
   }
 
-  /// About 127 years, which still fits into 64 bits as nanoseconds.
+  /// The limit for a plain number of seconds: about 127 years, which still fits into 64 bits as nanoseconds.
   private static let secondsLimit = 4e9
 
   /// Parses a decimal integer, or a hexadecimal one after `0x`. `refuse` builds the error for any other text.

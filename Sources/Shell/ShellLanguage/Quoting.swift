@@ -113,7 +113,7 @@ public enum Quoting {
     return text.count == 1 ? "0" + text : text
   }
 
-  /// Characters that end or change a bare word.
+  /// The characters that end or change a word without quotes.
   private static let special: Set<UInt8> = Set(" '\"\\$`".utf8)
 }
 

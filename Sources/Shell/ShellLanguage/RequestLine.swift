@@ -34,7 +34,7 @@ public struct RequestLine {
       }
       let source = bytes[(column - 1)..<position]
       let mayHaveVariables = source.first != UInt8(ascii: "'") && source.contains(UInt8(ascii: "$"))
-      if mayHaveVariables { words[words.count - 1].template = .text }
+      if mayHaveVariables { words[words.count - 1].template = .text }  // Lets strict mode expand the variables.
     }
   }
 

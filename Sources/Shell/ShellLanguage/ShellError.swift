@@ -15,7 +15,6 @@ public struct ShellError: Error, Sendable, Equatable {
   /// The syntax of the command, if it was used incorrectly.
   public var usage: String?
   public var remedy: String?
-  /// The commands that carry out the remedy.
   public var commands: [SuggestedCommand]
   /// A line below the explanation, such as how long the command took.
   public var footnote: String?
@@ -65,7 +64,6 @@ public struct ShellError: Error, Sendable, Equatable {
       status: status)
   }
 
-  /// Converts any error that a command may throw.
   public init(any error: any Error) {
     switch error {
     case let error as ShellError: self = error

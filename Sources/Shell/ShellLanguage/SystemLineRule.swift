@@ -7,7 +7,7 @@ public struct SystemLineRule: Sendable {
     case text
     /// The rest of the line is for the system shell.
     case systemLine
-    /// Like `systemLine`, except that in `! WORD` (a space and exactly one argument), both are ordinary words.
+    /// Like `systemLine`, except that a `!` followed by a space and exactly one argument is two ordinary words.
     case systemLineIfAttached
   }
 

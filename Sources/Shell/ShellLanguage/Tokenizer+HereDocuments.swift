@@ -4,8 +4,8 @@ extension Tokenizer {
     _ input: UnsafeBufferPointer<UInt8>, _ position: inout Int, _ lineStart: inout Int
   ) -> Statement? {
     let end = Self.endOfLine(input, position)
-    // Leave the line feed to the next call. It may end the statement, and by then the caller must have copied this line
-    // into the statement's tail.
+    // Consume the line's text and its line feed in separate calls. The line feed may end the statement, and by then the
+    // caller must have copied the text into the statement's tail, which is the part from a pipe or redirection on.
     guard end == position else {
       hereLine.append(contentsOf: UnsafeBufferPointer(rebasing: input[position..<end]))
       position = end
@@ -28,6 +28,7 @@ extension Tokenizer {
       hereDocuments.removeFirst()
       // Convert CRLF to LF if the delimiter line ends in CRLF, because the script was then saved on Windows.
       if withoutReturn.count < text.count { words[document.index].bytes.replace("\r\n".utf8, with: "\n".utf8) }
+      // Without a `$`, there are no variables for strict mode to expand.
       if !words[document.index].bytes.contains(UInt8(ascii: "$")) { words[document.index].template = nil }
     } else {
       if text.trimmed.elementsEqual(document.delimiter) { paddedDelimiterLine = lineNumber }  // For error messages.

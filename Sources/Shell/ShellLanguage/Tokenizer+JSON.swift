@@ -51,7 +51,7 @@ extension Tokenizer {
     }
     var position = 0
     return try text.withUnsafeBufferPointer { buffer throws(ShellError) in
-      // Feed the rest to the tokenizer too. Ignore the result, because the rest is too short to complete a statement.
+      // If a statement ends early, tokenize the remaining bytes too. They are too few to complete another statement.
       defer { while position < buffer.count { _ = try? next(buffer, &position) } }
       return try next(buffer, &position)
     }

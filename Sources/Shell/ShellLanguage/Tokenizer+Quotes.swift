@@ -77,7 +77,7 @@ extension Tokenizer {
     let text = UnsafeBufferPointer(rebasing: input[start..<position])
     current.append(contentsOf: text)
     if isDoubleQuoted, text.contains(UInt8(ascii: "$")) { variables.recordDollar() }
-    // The caller waits for more input, or refuses the NUL byte.
+    // Stop at the end of the input or at a NUL byte. The caller then waits for more input, or refuses the byte.
     guard position < input.count, input[position] != 0 else { return }
     variables.end(at: current.count)
     if input[position] == closingQuote {

@@ -29,15 +29,14 @@ public struct Tokenizer {
   }
 
   enum Mode {
-    case gap, bare, comment
+    case gap, bare, comment  // Between words, in the unquoted part of a word, and after `#`.
     /// After a `{` or `[` at the start of a word, which may be JSON. The text so far is in `possibleJSON`.
     /// Boxed, because the mode is copied several times for each word.
     indirect case json(JSONExtent)
-    case single, double, ansi
+    case single, double, ansi  // Inside `'…'`, `"…"` and `$'…'`.
     /// After a backslash: outside quotes, inside `"…"`, inside `$'…'`.
     case escape, doubleEscape, ansiEscape
-    /// After a backslash and a carriage return, inside `"…"` or outside quotes. A line feed may follow and end the
-    /// line.
+    /// After a backslash and a carriage return, inside `"…"` or outside quotes. A line feed may follow.
     case escapedReturn(isQuoted: Bool)
     case ansiNumber(radix: UInt32, value: UInt32, digits: Int, limit: Int, isScalar: Bool)
     /// After `$` outside quotes, which is special only before `'`.
@@ -45,7 +44,7 @@ public struct Tokenizer {
     /// After a carriage return outside quotes, which is a space only before a line feed.
     case carriageReturn(inWord: Bool)
     case hereDocument
-    /// After a `!` in the place of a command.
+    /// After a `!` that gives the rest of the line to the system shell. With `mustBeAttached`, a space may cancel that.
     case systemLine(mustBeAttached: Bool)
     /// After an error, up to the end of the line.
     case skip
@@ -62,7 +61,7 @@ public struct Tokenizer {
   var countBeforeQuote: Int?
   /// The number of bytes in the current word when its last quote or escape ended.
   var countAtQuoteEnd = 0
-  /// The parts of the current word that precede a quote or escape, and are outside any.
+  /// The unquoted ranges of the current word, up to its latest quote or escape.
   var bareRanges: [Range<Int>] = []
   /// The current word as typed. Only maintained once the word has a quote or an escape.
   var verbatim: [UInt8] = []
@@ -77,12 +76,12 @@ public struct Tokenizer {
   private var tail: Statement.Tail?  // The part of the statement from its first pipe or redirection on.
   /// True if the tail begins in text that is being read a second time.
   var tailBeganInReread = false
-  /// The length of the tail's text at the end of the last word.
+  /// The length that the tail's text had at the end of the last word.
   private var tailCountAtWordEnd = 0
   /// True between a line that ends in an operator and the next word. In the tail's text, this gap becomes one space.
   private var isAfterTrailingOperator = false
   private var isAfterLineContinuation = false
-  private var hasGluedComment = false
+  private var hasGluedComment = false  // See `Statement.hasGluedComment`.
   /// True between a `#` after words and the next byte, which may come in a later piece of input.
   private var isAtCommentStart = false
   private var statementLine = 1
@@ -100,10 +99,10 @@ public struct Tokenizer {
   public var rule: SystemLineRule
   /// If nil, a statement ends with its line even after an operator.
   public var continuation: Continuation?
-  /// The index of a `!` command that was followed by a space, and so became a word.
+  /// The index in `words` of a `!` that counts as an ordinary word for now, because a space followed it.
   private var spacedSystemLineIndex: Int?
 
-  /// A longer statement is a mistake, such as an unclosed quote; etcd refuses requests of more than 1.5 MiB.
+  /// The size limit. A longer statement is a mistake, such as an unclosed quote; etcd refuses requests over 1.5 MiB.
   public static let statementLimit = SizeLimit.standard.bytes
   /// The most words in a statement. This bounds memory, since even a short word takes about 80 bytes.
   static let wordLimit = 500_000
@@ -132,7 +131,6 @@ public struct Tokenizer {
   /// True after an error, until the end of its line.
   public var isSkippingLine: Bool { if case .skip = mode { true } else { false } }
 
-  /// The construct that is open at this point.
   var opening: Opening? {
     switch mode {
     case .single, .ansi, .ansiEscape, .ansiNumber: return .quote("'")
@@ -142,7 +140,6 @@ public struct Tokenizer {
     }
   }
 
-  /// The kind of text to which a byte belongs.
   public enum Place: Sendable { case gap, word, quoted, comment, hereDocument, systemLine, skipped }
 
   /// The place of the last byte. A closing quote counts as a part of the word around it.
@@ -239,6 +236,7 @@ public struct Tokenizer {
           position += 1
         }
         possibleJSON += input[start..<position]
+        // Accept valid JSON as a word. Refuse invalid JSON of several lines, and reread other text as plain words.
         let isEnded = isClosed || (position < input.count && input[position] != 0)  // NUL is rejected above.
         if isClosed, JSONExtent.resemblesJSON(possibleJSON) || Word.Template(json: possibleJSON) != nil {
           takeJSON()
@@ -283,7 +281,7 @@ public struct Tokenizer {
         position += 1
         if byte == UInt8(ascii: "\n") {
           startLine(position, &lineStart)
-          // A backslash at the end of a line joins it with the next. Alone between spaces it isn't a word.
+          // A backslash at the end of a line joins it with the next. Between words, it doesn't begin a word.
           if current.isEmpty, countBeforeQuote == 0, quoteStart == wordStart {
             mode = .gap
             isAfterLineContinuation = true
@@ -356,6 +354,7 @@ public struct Tokenizer {
       case .hereDocument:
         if let ended = readHereDocument(input, &position, &lineStart) { return ended }
       case .systemLine(mustBeAttached: true) where current.isEmpty && RequestLine.isBlank(byte):
+        // A space follows the `!`, so read it as a word. `continuesSpacedSystemLine` may reverse that later.
         spacedSystemLineIndex = words.count
         current = [UInt8(ascii: "!")]
         countBeforeQuote = nil
@@ -467,7 +466,7 @@ public struct Tokenizer {
     return !(isHereDocument && hereDocuments[0].index < tailIndex)
   }
 
-  /// True directly after a line continuation, which is the only way for a bare word to reach the start of a line.
+  /// True if the input ends right after a line continuation. Only then can a bare word be open at a line's start.
   private var isCutAfterBackslash: Bool {
     if case .bare = mode { consumedOfLine == 0 } else { isAfterLineContinuation && !words.isEmpty }
   }
@@ -479,7 +478,7 @@ public struct Tokenizer {
     return rule.meaning(words)
   }
 
-  /// True at the `hi` in `time ! echo hi`. With a second argument, the `!` can only mean the rest of the line.
+  /// True if `byte` begins a second argument after `! `, like `hi` in `time ! echo hi`. The `!` then can't be a word.
   private func continuesSpacedSystemLine(with byte: UInt8) -> Bool {
     spacedSystemLineIndex == words.count - 2 && words.last?.origin == .bare && tail == nil
       && !"|<>&\\".utf8.contains(byte)
@@ -512,11 +511,13 @@ public struct Tokenizer {
     }
     if !variables.found.isEmpty { word.variableParts = variables.found }
     variables = VariableParts()
+    // Variables in JSON count only if the JSON is the whole word.
     if let template = template.take(), template.count == current.count { word.template = template.kind }
     current = []
     if losesCharacters { word.markLostCharacters() }
     losesCharacters = false
     defer { countBeforeQuote = nil }
+    // An unquoted `<<` or `<<-` starts a here-document. Its word is filled when the following lines are read.
     let less = UInt8(ascii: "<")
     let unquotedCount = countBeforeQuote ?? Int.max
     if word.bytes.count >= 2, word.bytes[0] == less, word.bytes[1] == less, unquotedCount >= 2 {
@@ -524,7 +525,7 @@ public struct Tokenizer {
       let delimiter = Array(word.bytes.dropFirst(stripsTabs ? 3 : 2))
       if delimiter.isEmpty || delimiter[0] == less || delimiter.contains(UInt8(ascii: "\n")) {
         abandon()
-        // The value after `<< EOF` must not run as commands.
+        // After `<< EOF` with a space, stop reading a script, so that the lines of the value don't run as commands.
         if delimiter.isEmpty, !isTyped { hasFatalError = true }
         throw .badArguments(
           "\(word.shown) is not a valid start of a here-document",
@@ -532,12 +533,12 @@ public struct Tokenizer {
           at: word)
       }
       hereDocuments.append((words.count, delimiter, stripsTabs))
-      // As in a shell, quotes around the delimiter keep every `$`.
       word.bytes = []
       word.variableParts = []
-      word.template = word.origin == .bare ? .text : nil
+      word.template = word.origin == .bare ? .text : nil  // As in a shell, a quoted delimiter keeps every `$`.
       word.origin = .hereDocument
     }
+    // The first unquoted `|`, `>`, `>>` or `<` after a word begins the tail. The tests of its bytes are a fast path.
     if tail == nil, word.origin == .bare, !words.isEmpty, word.bytes.count <= 2, let first = word.bytes.first,
       "|<>".utf8.contains(first), let kind = Statement.Tail.Operator(rawValue: word.text)
     {
@@ -617,6 +618,7 @@ public struct Tokenizer {
     return words[0].bytes
   }
 
+  /// Discards the current statement after an error, and skips the rest of its line.
   mutating func abandon() {
     reset()
     mode = .skip

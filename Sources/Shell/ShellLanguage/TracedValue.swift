@@ -9,7 +9,7 @@ package enum SecretEvidence: Comparable, Sendable {
   case content
   /// The name of a key or field suggests a credential.
   case name
-  /// The user has put the value into a variable for a credential.
+  /// The user has put the value into a variable for a credential, such as `DB_PASSWORD`.
   case variable
 }
 

@@ -23,7 +23,7 @@ struct VariableParts {
 }
 
 extension Word {
-  /// The places of `$NAME` and `${NAME}`.
+  /// The name and the range of each `$NAME` and `${NAME}` in the word.
   public var references: [(name: String, place: Range<Int>)] {
     var found: [(String, Range<Int>)] = []
     for part in variableParts {
@@ -40,7 +40,7 @@ extension Word {
 
   /// Replaces `$NAME` and `${NAME}` by the values of the variables. Any other `$` stays.
   ///
-  /// The value of a variable is never taken for a flag, an operator or a keyword.
+  /// The word's ``origin`` changes, so that a variable's value is never taken for a flag, an operator or a keyword.
   ///
   /// - Parameter keepsJSON: if the word is JSON, escapes the values so that it remains valid JSON.
   public mutating func replaceVariables(
@@ -70,7 +70,7 @@ extension Word {
     variableParts = []
   }
 
-  /// Enables variables in a word that has a ``template``, for strict mode. In text, `\$` becomes a literal `$`.
+  /// Makes the variables in JSON or a here-document expandable, for strict mode. Outside JSON, `\$` becomes `$`.
   public mutating func enableTemplateVariables() {
     guard let template = template.take() else { return }
     guard template == .text else {

@@ -59,6 +59,7 @@ extension Word {
     }
   }
 
+  /// The positions of all symbols, except those in the values of variables.
   private var symbolPositions: [Int] {
     bytes.indices.filter { index in Self.isSymbol(bytes[index]) && !valueParts.contains { $0.contains(index) } }
   }

@@ -43,13 +43,13 @@ public struct Word: Sendable, Equatable {
 
   mutating func markLostCharacters() { unboxedMarks.losesCharacters = true }
 
-  /// The parts in which `$NAME` can stand for a variable.
+  /// The ranges of ``bytes`` in which `$NAME` can stand for a variable.
   public var variableParts: [Range<Int>] {
     get { unboxedMarks.variableParts }
     set { unboxedMarks.variableParts = newValue }
   }
 
-  /// The parts that variables have filled. They are data, whatever characters they contain.
+  /// The ranges of ``bytes`` that variables have filled. They are data, whatever characters they contain.
   public var valueParts: [Range<Int>] {
     get { unboxedMarks.valueParts }
     set { unboxedMarks.valueParts = newValue }
@@ -69,7 +69,7 @@ public struct Word: Sendable, Equatable {
     set { unboxedMarks.bareSymbols = newValue }
   }
 
-  /// The kind of text, if the word has a `$` that is expanded only in strict mode.
+  /// Set if the word's variables are expanded only in strict mode, as in JSON and here-documents.
   public var template: Template?
 
   /// False if no `$` in the word can stand for a variable.
@@ -112,7 +112,7 @@ public struct Word: Sendable, Equatable {
   public var shown: String { Quoting.shown(bytes) }
 
   /// True if the word comes from etch's command line, so that the calling shell has already removed its quotes.
-  /// Arguments are marked by this combination of properties, which the tokenizer never produces.
+  /// Such a word is marked by being `bare` without `endsBare`, a combination that the tokenizer never produces.
   public var isFromCommandLine: Bool { origin == .bare && !endsBare }
 
   /// True if both come from the same typed word, even if one has been expanded since.

@@ -44,7 +44,6 @@ public struct ByteWriter: Sendable {
     data.withUnsafeBytes { quotes.write($0, to: &bytes) }
   }
 
-  /// Discards everything after the first `count` bytes.
   mutating func truncate(to count: Int) { bytes.removeLast(bytes.count - count) }
 }
 

@@ -47,7 +47,7 @@ public enum CommandOutput: Sendable {
   public enum Kind: Sendable {
     /// A sentence, no output, or output that depends on the arguments. The format is checked only when printing.
     case any
-    /// A sentence for each of several things.
+    /// One sentence for each item that the command has handled.
     case list
     /// Keys, leases, alarms, roles, and changes of roles and users.
     case plain
@@ -124,7 +124,6 @@ public struct EndpointHashKV: Sendable {
   }
 }
 
-/// The contents of a saved snapshot.
 public struct SnapshotStatus: Sendable, Equatable {
   /// CRC-32C of every bucket's name and its pairs, in order.
   public var hash: UInt32

@@ -53,13 +53,13 @@ struct JSONObject: ~Copyable {
 
   mutating func string(_ name: String, _ value: String) { text(name, Data(value.utf8)) }
 
-  /// Writes a string if the bytes are UTF-8, otherwise base64 under another name.
+  /// Writes a string if the bytes are UTF-8, otherwise base64 in a field called `NAME_base64`.
   mutating func text(_ name: String, _ data: Data) {
     let count = out.bytes.count
     let wasOpen = isOpen
     writeName(name)
     if out.text(data, in: .goJSON) { return }
-    out.truncate(to: count)
+    out.truncate(to: count)  // Take back the name that was just written.
     isOpen = wasOpen
     bytes("\(name)_base64", data)
   }

@@ -55,8 +55,8 @@ extension LabEvent.Kind {
     }
   }
 
-  /// The text for events that the prompt reports at once; nil for actions, which the user has just typed, and for
-  /// commits, which are too many.
+  /// The text that the prompt shows as soon as the event happens. Nil for campaigns, for actions, which the user has
+  /// just typed, and for commits, which are too frequent.
   public var notice: String? {
     switch self {
     case .leads: text

@@ -37,10 +37,8 @@ package struct LineDifference {
     return shortened(all + old[(old.count - tail)...].map(Line.kept))
   }
 
-  /// The values as `get` lays them out for a person, so that only the changed fields differ. Long JSON is laid out
-  /// only if both sides are long JSON; otherwise every line would differ.
-  ///
-  /// - Parameter decodes: false for the values as they are stored.
+  /// The values as `get` lays them out for a person, so that only the changed fields differ, or as stored if `decodes`
+  /// is false. Long JSON is laid out only if both sides are long JSON; otherwise every line would differ.
   package static func comparable(_ old: Data?, _ new: Data?, decodes: Bool) -> (Data?, Data?) {
     guard decodes else { return (old, new) }
     let oldObject = old.flatMap(KubernetesObject.init)
@@ -74,6 +72,7 @@ package struct LineDifference {
     return text.split(separator: newline, omittingEmptySubsequences: false).map { Data($0) }
   }
 
+  /// All lines of both texts in one list, each marked as removed, added or kept.
   private static func merged(_ old: [Data], _ new: [Data]) -> [Line] {
     var removed = Set<Int>()
     var added = Set<Int>()

@@ -70,7 +70,7 @@ public struct OutputWriter: Sendable {
     case (.simple, .memberAdd(let response)): response.member.isLearner  // 3.6 adds "as learner".
     case (.json, .watch): true  // 3.7 adds CancelReason.
     case (.fields, .memberList), (.fields, .alarm): true  // Their revision may be zero, which 3.6 omits.
-    case (.fields, .watch(let response, _)): hex || response.header.revision == 0
+    case (.fields, .watch(let response, _)): hex || response.header.revision == 0  // 3.6 differs in both cases.
     case (.fields, _): hex  // 3.6 applies --hex to IDs.
     case (.json, _): hex && (output.kind == .memberList || output.kind == .memberChange)
     default: false

@@ -89,7 +89,7 @@ extension JSONObject {
 
   mutating func fields(_ fields: some Sequence<(String, Records.Field)>) {
     for (name, field) in fields {
-      // Convert the name to snake case, unless it has no byte below "a", and thus no space or capital.
+      // Convert the name to snake case. That is needless if all bytes are "a" or above: no spaces and no capitals.
       let isJSONName = name.utf8.allSatisfy { $0 >= UInt8(ascii: "a") }
       let name = isJSONName ? name : name.lowercased().split(separator: " ").joined(separator: "_")
       switch field {

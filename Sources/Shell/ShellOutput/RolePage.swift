@@ -22,7 +22,7 @@ struct RolePage {
 
   func write(to out: inout ByteWriter) {
     out.line("Role \(name)")
-    if name == Self.root, permissions.isEmpty {
+    if name == Self.root, permissions.isEmpty {  // The root role may access all keys.
       out.line("KV Read:\n\t[, <open ended>\nKV Write:\n\t[, <open ended>")
       return
     }

@@ -95,7 +95,7 @@ extension Document {
   package var identity: [UInt8] {
     func framed(_ typeTag: UInt8, _ bytes: [UInt8]) -> [UInt8] { [typeTag] + "\(bytes.count):".utf8 + bytes }
     switch content {
-    case .plain(let word): return framed(meaning == .text ? 0 : 1, Array(word.utf8))
+    case .plain(let word): return framed(meaning == .text ? 0 : 1, Array(word.utf8))  // 0 is any string.
     case .text(let bytes): return framed(0, bytes)
     case .list(let items): return framed(2, items.flatMap(\.identity))
     case .map(let members):

@@ -1,4 +1,7 @@
-// Commands from Unix shells, git, kubectl, redis-cli, zkCli, consul, psql and etcdctl v2.
+// Commands from Unix shells, git, kubectl, redis-cli, zkCli, consul, psql and etcdctl v2. An entry has a pattern, and
+// an etch command or advice. `pipe` is a system command that receives the output. In a pattern, `a|b` matches either
+// word, and `<end>` forbids further arguments. Other placeholders match one argument: `<n>` a number, `<-n>` a flag
+// such as -5, `<path>` an absolute key, and `<keys>` a directory or a wildcard pattern.
 extension CommandSpelling {
   /// The first spelling that produces a valid command is used, so specific patterns come before general ones.
   package static let all = Array(

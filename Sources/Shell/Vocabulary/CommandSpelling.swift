@@ -8,6 +8,7 @@ import ShellLanguage
 /// without placeholders can end in `<end>` to get the same restriction.
 package struct CommandSpelling: Sendable {
   package enum Meaning: Sendable {
+    /// An etch command with the pattern's placeholders, and optionally a system command to pipe its output to.
     case command(template: String, pipe: String?)
     /// etch has no equivalent command.
     case advice(String)
@@ -16,16 +17,17 @@ package struct CommandSpelling: Sendable {
   }
 
   package struct Match {
-    var arguments: [Substring: Word]
-    var remainder: [Word]
+    var arguments: [Substring: Word]  // By placeholder, such as `<key>`.
+    var remainder: [Word]  // The words after those that the pattern matched.
     /// The pattern with the alternatives that were typed, and without the arguments: `setex KEY N VALUE`.
     package let form: String
 
+    /// Fills in the placeholders of a command's template and appends the remainder. `''` stands for an empty word.
     package func words(for template: String) -> [Word] {
       template.split(separator: " ").map { arguments[$0] ?? Word($0 == "''" ? "" : String($0)) } + remainder
     }
 
-    /// Fills in the placeholders of a pipe's template, with the arguments quoted for the system shell.
+    /// Fills in the placeholders of a pipe's template, and quotes all arguments but integers for the system shell.
     package func text(for pipe: String) -> String {
       pipe.split(separator: " ").map { part in
         guard let text = arguments[part]?.text else { return String(part) }
@@ -71,7 +73,7 @@ package struct CommandSpelling: Sendable {
     all.first { !$0.pattern[0][0].hasPrefix("<") && $0.match(words) != nil }
   }
 
-  /// The advice for an error. It repeats no argument, since one may be a secret.
+  /// The advice to show with an error. It has placeholders instead of the typed arguments, which may be secret.
   package var remedy: String? {
     if case .advice(let advice) = meaning { return advice }
     return usage.map { $0.contains(" ") ? "did you mean `\($0)`?" : "did you mean \($0)?" }
@@ -103,7 +105,7 @@ package struct CommandSpelling: Sendable {
     return Match(arguments: arguments, remainder: remainder, form: Self.uppercasingPlaceholders(form))
   }
 
-  /// git's `HEAD~2` is the revision -2.
+  /// Converts git's `HEAD~2` to the relative revision `-2`. Returns nil if the word doesn't name an ancestor of `HEAD`.
   private static func revision(forCommit word: Word) -> Word? {
     if word.text == "HEAD^" || word.text == "HEAD~" { return Word("-1") }
     return word.text.wholeMatch(of: /HEAD~([1-9][0-9]*)/).map { Word("-\($0.1)") }
@@ -114,6 +116,7 @@ package struct CommandSpelling: Sendable {
     case "<n>": UInt(word.text) != nil
     case "<-n>": word.looksLikeFlag && Int(word.text) != nil
     case "<path>": word.bytes.first == UInt8(ascii: "/")
+    // Several keys: a wildcard pattern, or a directory that ends in an unquoted slash.
     case "<keys>": word.hasActiveWildcard || (word.endsBare && word.bytes.last == UInt8(ascii: "/"))
     case "<file>": !word.looksLikeFlag && word.bytes.contains(UInt8(ascii: "."))
     case "<commit>": revision(forCommit: word) != nil

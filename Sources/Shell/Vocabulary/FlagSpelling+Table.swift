@@ -2,7 +2,6 @@ extension FlagSpelling {
   /// The first match is used, so the flags of particular commands come first.
   static let all = withoutEquivalent + withEquivalent
 
-  /// `rm -f` is not translated to --yes, because people type it out of habit and should still be asked to confirm.
   private static let withEquivalent: [Self] = [
     Self("-o=wide -s", of: "ls", .flags("-l")),
     Self("-a -A -1 -F -G -C -h -p --all --sort --keys-only --quorum", of: "ls", .ignored),
@@ -32,6 +31,7 @@ extension FlagSpelling {
     Self("-q --name-only --stat", of: "diff", .flags("--keys-only")),
     Self("-f --follow --forever", of: "watch", .ignored),
     Self("-n -i --no-clobber --interactive", of: "cp, mv", .flags("--if-rev 0")),
+    // `rm -f` is not translated to --yes, because people type it out of habit and should still be asked to confirm.
     Self("-f -i -v --force", of: "rm, del, cp, mv", .ignored),
     Self("-a", of: "cp", .flags("-r")),
     Self("--expire= --ex=", of: "put, set", .flags("--ttl")),

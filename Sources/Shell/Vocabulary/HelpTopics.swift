@@ -9,7 +9,7 @@ package enum HelpTopics {
     return all.first { topic in topic.words.split(separator: " ").contains { $0 == letters } }?.names ?? []
   }
 
-  /// For `help WORD` and for correcting an unknown command. The most useful command comes first.
+  /// The topics for `help WORD` and for correcting an unknown command. Each lists its most useful command first.
   package static let all: [Topic] = [
     ("delete remove drop erase", ["del"]),
     ("backup dump save archive", ["snapshot save", "export"]),
@@ -61,7 +61,7 @@ package enum HelpTopics {
     ("test sandbox demo chaos failure partition", ["lab status", "lab kill", "lab partition"]),
   ]
 
-  /// Only for `help WORD`, so these may also name manual pages.
+  /// More topics, which only `help WORD` uses. They may therefore name manual pages as well as commands.
   package static let searchOnly: [Topic] = [
     ("tutorial quickstart introduction beginner install installation", ["getting-started"]),
     ("repl interactive keyboard keybindings", ["shell"]),

@@ -6,7 +6,7 @@ extension AccessRules {
     case read, write
   }
 
-  /// Whether a user may read or write a range of keys (etcd's `isOpPermitted`).
+  /// Throws unless a user may read or write a range of keys (etcd's `isOpPermitted`).
   ///
   /// - Parameters:
   ///   - authRevision: the auth revision of the caller's token; 0 without a token.
@@ -28,7 +28,7 @@ extension AccessRules {
     if !keys.covers(key: key, rangeEnd: rangeEnd) { throw .permissionDenied }
   }
 
-  /// Whether a user has the root role (etcd's `IsAdminPermitted`).
+  /// Throws unless a user has the root role (etcd's `IsAdminPermitted`).
   public func checkAdministrator(_ name: String) throws(EtcdError) {
     if !isEnabled { return }
     if name.isEmpty { throw .userEmpty }
@@ -44,7 +44,7 @@ extension AccessRules {
     return user.password
   }
 
-  /// Whether a user whose password was checked may log in (etcd's `Authenticate`).
+  /// Throws unless a user whose password was checked may log in (etcd's `Authenticate`).
   public func checkLogin(_ name: String) throws(EtcdError) {
     if !isEnabled { throw .authNotEnabled }
     guard let user = user(name), !user.options.noPassword else { throw .authFailed }

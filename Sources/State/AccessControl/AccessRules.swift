@@ -6,8 +6,7 @@ import EtcdAPI
 ///     roles        reader -> READ [app/, app0)     writer -> WRITE app/x
 ///     permissions  alice -> reads [app/, app0), writes app/x        merged, so that a check needs one search
 ///
-/// Nothing is checked until authentication is enabled. Every change increments the revision, which invalidates older
-/// tokens.
+/// Nothing is checked until authentication is enabled. Changes increment the revision, which invalidates older tokens.
 public struct AccessRules: Sendable {
   public internal(set) var isEnabled = false
   /// etcd's auth revision. It is 1 in a new cluster.

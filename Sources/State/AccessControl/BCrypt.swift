@@ -44,6 +44,7 @@ public enum BCrypt {
       self.salt = salt
     }
 
+    /// Parses a whole hash string. Its last field has 53 characters: 22 of salt and 31 of hash.
     init?(_ hash: some Collection<UInt8>) {
       let fields = String(decoding: hash, as: UTF8.self).split(separator: "$", omittingEmptySubsequences: false)
       guard fields.count == 4, fields[0].isEmpty, ["2", "2a", "2b", "2y"].contains(fields[1]), fields[2].count == 2,
@@ -64,6 +65,7 @@ public enum BCrypt {
       cipher.expand(key: key)
       cipher.expand(key: saltKey)
     }
+    // The hash is bcrypt's fixed text, encrypted 64 times with the resulting cipher.
     var words: [UInt32] = Array("OrpheanBeholderScryDoubt".utf8).bigEndianWords
     for index in stride(from: 0, to: words.count, by: 2) {
       for _ in 0..<64 { (words[index], words[index + 1]) = cipher.encrypted(words[index], words[index + 1]) }

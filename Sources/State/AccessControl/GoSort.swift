@@ -38,7 +38,7 @@ private struct GoSort<Element> {
       elements.swapAt(first, pivot)
       let value = elements[first]
       let isLess = self.isLess
-      if isMinimum {
+      if isMinimum {  // Move the elements that equal the pivot to the front, and continue with the others.
         let split = partition(rest.dropFirst()) { !isLess(value, $0) }
         rest = split.boundary..<rest.upperBound
         continue
@@ -47,7 +47,7 @@ private struct GoSort<Element> {
       elements.swapAt(first, split.boundary - 1)
       let (lower, upper) = (first..<split.boundary - 1, split.boundary..<rest.upperBound)
       let (shorter, longer) = lower.count <= upper.count ? (lower, upper) : (upper, lower)
-      // Go counts the pivot with the upper part.
+      // A split is unbalanced if a part has less than 1/8 of the elements. Go counts the pivot with the upper part.
       wasUnbalanced = min(lower.count, upper.count + 1) < rest.count / 8
       hasSwapped = split.hasSwapped
       sort(shorter)

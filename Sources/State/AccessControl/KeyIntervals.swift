@@ -1,7 +1,6 @@
 import Essentials
 
-/// A set of keys, stored as intervals that neither overlap nor touch. A range is in the set if it is in one of the
-/// intervals.
+/// A set of keys, stored as intervals that neither overlap nor touch. A range in the set lies within a single interval.
 ///
 ///     added     [a,c)  [b,d)  [d,e)  k  [x,∞)
 ///     kept      [a,               e)  k  [x,∞)
@@ -24,8 +23,8 @@ public struct KeyIntervals: Sendable {
     for (key, rangeEnd) in ranges { insert(key: key, rangeEnd: rangeEnd) }
   }
 
-  /// Adds a range from a request: an empty end means a single key, a zero byte no upper bound. A range that starts with an
-  /// empty key is ignored, because etcd takes it for the largest key.
+  /// Adds a range from a request: an empty end means a single key, and a zero byte means no upper bound. A range that
+  /// starts with the empty key is ignored, because etcd treats the empty key as the largest key here.
   mutating func insert(key: Data, rangeEnd: Data) {
     if key.isEmpty { return }
     let end = rangeEnd.isEmpty ? key + [0] : rangeEnd
@@ -47,7 +46,7 @@ public struct KeyIntervals: Sendable {
     let mergeStart = intervals.leadingCount { $0.ends(before: added.start) }
     let mergeEnd = intervals.leadingCount { !added.ends(before: $0.start) }
     if mergeStart < mergeEnd {
-      // Merge it with the intervals that it overlaps or touches.
+      // Extend `added` to include the intervals that it overlaps or touches.
       if intervals[mergeStart].start.lexicographicallyPrecedes(added.start) {
         added.start = intervals[mergeStart].start
       }
@@ -60,8 +59,7 @@ public struct KeyIntervals: Sendable {
     intervals.replaceSubrange(mergeStart..<mergeEnd, with: CollectionOfOne(added))
   }
 
-  /// Whether the set contains all keys of a range, given as in a request. For an empty range, it must contain the
-  /// start, as in etcd.
+  /// Whether the set contains all keys of a request's range. As in etcd, an empty range is covered if its start is.
   public func covers(key: Data, rangeEnd: Data = Data()) -> Bool {
     // Only the last interval that starts at or before the key can contain it.
     let endIndex = key.withUnsafeBytes { key in intervals.leadingCount { !key.lexicographicallyPrecedes($0.start) } }

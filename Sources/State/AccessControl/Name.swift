@@ -10,6 +10,6 @@ struct Name: Hashable, Comparable {
 
   func hash(into hasher: inout Hasher) {
     for byte in text.utf8 { hasher.combine(byte) }
-    hasher.combine(0xff as UInt8)
+    hasher.combine(0xff as UInt8)  // Marks the end of the name. UTF-8 never contains this byte.
   }
 }

@@ -1,11 +1,12 @@
 /// The binary digits of pi after the point. Blowfish uses them as its initial constants because they can't have been
 /// chosen with a hidden purpose. They are computed, since a mistake in a table of 1,042 words would be hard to see.
 ///
-///     pi = 4 (4 arctan 1/5 - arctan 1/239)        Machin's formula in fixed point; limbs[0] is the integer part
+///     pi = 4 (4 arctan 1/5 - arctan 1/239)        Machin's formula in fixed-point arithmetic
 enum PiFraction {
   /// The first digits, as 32-bit words.
   static func words(_ count: Int) -> [UInt32] {
-    // Each of some ten thousand divisions may round by one in the last place. An extra limb absorbs that.
+    // The number is an array of 64-bit "limbs": one for the integer part, one for every two words, and an extra limb
+    // that absorbs the rounding errors of some ten thousand divisions.
     let limbCount = 1 + (count + 1) / 2 + 1
     var pi = [UInt64](repeating: 0, count: limbCount)
     addArcTangent(ofOneOver: 5, times: 16, isPositive: true, to: &pi)
@@ -14,13 +15,13 @@ enum PiFraction {
     return Array(words.prefix(count))
   }
 
-  /// arctan 1/x = 1/x - 1/3x^3 + 1/5x^5 - …
+  /// Adds `factor * arctan(1/x)` to `sum`, or subtracts it, by the series arctan 1/x = 1/x - 1/3x^3 + 1/5x^5 - …
   private static func addArcTangent(ofOneOver x: UInt64, times factor: UInt64, isPositive: Bool, to sum: inout [UInt64])
   {
     let count = sum.count
     withUnsafeTemporaryAllocation(of: UInt64.self, capacity: 2 * count) { buffer in
       buffer.initialize(repeating: 0)
-      let power = buffer.baseAddress!
+      let power = buffer.baseAddress!  // factor / x^n, for n = 1, 3, 5, …
       let term = power + count
       power[0] = factor
       divide(power, from: 0, count, by: x, into: power)

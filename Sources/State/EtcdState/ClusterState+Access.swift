@@ -38,7 +38,7 @@ extension ClusterState {
     return response
   }
 
-  /// Decodes a base64-encoded hash.
+  /// Decodes a base64-encoded hash. Invalid text gets the same error as in etcd, despite that error's name.
   private func passwordHash(_ text: String) throws(EtcdError) -> Data {
     guard let hash = Data(base64Encoded: text) else { throw .passwordForNoPasswordUser }
     return hash
@@ -99,9 +99,8 @@ extension LogCommand {
     }
   }
 
-  /// Replaces the command's password, if any, by a hash, as needed in the log and in the state.
-  ///
-  /// - Parameter hash: bcrypt, which is slow.
+  /// Replaces the command's password, if any, by a hash, because the log and the state store only hashes.
+  /// - Parameter hash: computes the bcrypt hash of a password, which is slow.
   public func hashingPassword(_ hash: (String) throws(EtcdError) -> [UInt8]) throws(EtcdError) -> LogCommand {
     switch self {
     case .userAdd(var request):

@@ -13,7 +13,7 @@ extension ClusterState {
     }
   }
 
-  /// Counts both branches, because finding out which one is taken would mean evaluating the compares.
+  /// A transaction's effort. It includes both branches, because choosing between them would mean running the compares.
   private func effort(of request: TxnRequest) -> Int {
     request.compare.reduce(1) { $0 + effort($1.key, $1.rangeEnd) } + effort(of: request.success)
       + effort(of: request.failure)

@@ -24,7 +24,7 @@ extension ClusterState {
       try checkPeerURLs(of: member)
       member.name = existing.name
       member.clientUrls = existing.clientUrls
-      // Ignore the entry's learner flag: its proposer may have missed a promotion, and later etcd releases omit it.
+      // Ignore the entry's learner flag. The proposer may have missed a promotion, and newer etcd omits the flag.
       member.isLearner = existing.isLearner
       membership.put(member)
     case .UNRECOGNIZED(let number):

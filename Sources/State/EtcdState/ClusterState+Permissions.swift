@@ -35,7 +35,7 @@ extension ClusterState {
     }
   }
 
-  /// Checks defragmentation, hashes and snapshots. etcd returns these errors with the code `unknown`.
+  /// Requires an administrator for defragmentation, hashes and snapshots. As in etcd, the errors' code is `unknown`.
   public func checkMaintenance(_ caller: Caller) throws(EtcdError) {
     do throws(EtcdError) {
       try checkAdministrator(caller)
@@ -64,13 +64,13 @@ extension ClusterState {
     return try readOnlyTxn(request)
   }
 
-  /// Requires permission to read the watched range. It isn't checked again for later events.
+  /// Requires permission to read the watched range. The permission isn't checked again for later events.
   public func checkRead(_ request: WatchCreateRequest, by caller: Caller) throws(EtcdError) {
     // etcd treats an empty key as the smallest key.
     try check(.read, request.key.isEmpty ? Data([0]) : request.key, request.rangeEnd, of: caller)
   }
 
-  /// Requires permission to write the lease's keys, because renewing it keeps them.
+  /// Requires permission to write the lease's keys, because renewing the lease keeps those keys alive.
   public func checkLeaseRenewal(_ id: Int64, by caller: Caller) throws(EtcdError) {
     try checkIdentified(caller)
     try checkKeys(ofLease: id, .write, by: caller)
@@ -110,7 +110,7 @@ extension ClusterState {
 
   private func check(_ request: PutRequest, of caller: Caller) throws(EtcdError) {
     try check(.write, request.key, of: caller)
-    // A caller that can't write all keys of a lease can't revoke it, and so must not attach a key to it.
+    // Attaching a key to a lease needs the same permission as revoking the lease: to write all of its keys.
     try checkKeys(ofLease: request.lease, .write, by: caller)
     if request.prevKv { try check(.read, request.key, of: caller) }
   }
@@ -153,7 +153,7 @@ extension ClusterState {
     for key in store.keys(of: id) { try check(right, Data(key), of: caller) }
   }
 
-  /// Requires the token's auth revision to equal the current one. A newer token means that this member is behind.
+  /// Refuses a token of an older auth revision, and also one of a newer revision, which means this member is behind.
   private func checkAuthRevision(of caller: Caller) throws(EtcdError) {
     if case .user(_, let revision) = caller, access.isEnabled, revision != access.revision { throw .authOldRevision }
   }

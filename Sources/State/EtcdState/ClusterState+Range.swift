@@ -4,16 +4,17 @@ import MVCC
 extension ClusterState {
   /// Performs a range read as etcd does (server/etcdserver/apply.go, `Range`).
   ///
-  /// `count` is the number of keys in the range, before filters and limit; `more` is set if the limit left out any
-  /// after filtering.
+  /// The response's `count` is the number of keys in the range, before filters and limit. Its `more` is set if the
+  /// limit left out keys that passed the filters.
   public func range(_ request: RangeRequest) throws(EtcdError) -> RangeResponse { try find(request).response }
 
+  /// - Parameter countsRest: false to leave the keys that aren't fetched out of `count`, which saves counting them.
   func find(_ request: RangeRequest, countsRest: Bool = true) throws(EtcdError) -> FoundKeys {
     let sortsOrFilters =
       request.sortOrder != .none || request.minModRevision != 0 || request.maxModRevision != 0
       || request.minCreateRevision != 0 || request.maxCreateRevision != 0
     let limit = Int(clamping: request.limit)
-    // Fetch one more than the limit, to know whether there are more.
+    // Sorting and filtering need all keys. Otherwise fetch one key more than the limit, to know whether there are more.
     let isUnlimited = sortsOrFilters || limit <= 0 || limit == .max
     let fetchLimit = isUnlimited ? 0 : limit + 1
 

@@ -13,7 +13,8 @@ extension ClusterState {
     var remainingBranches = branches[...]
     let hasPutThatKeepsOldData = try checkOperations(request, branches: &remainingBranches)
 
-    // Prepare a rollback for the only late failure: a nested txn deletes a key whose value or lease a put keeps.
+    // Only a put with `ignoreValue` or `ignoreLease` can still fail, if a nested transaction deletes its key first.
+    // Keep a copy of the store to roll back to in that case.
     let rollbackStore = hasPutThatKeepsOldData ? store : nil
     remainingBranches = branches[...]
     do throws(EtcdError) {
@@ -46,7 +47,7 @@ extension ClusterState {
     guard let records = try? store.range(KeyRange(key: compare.key, rangeEnd: compare.rangeEnd)).records else {
       return false
     }
-    // A missing value is not an empty one, so the compare fails. All other targets of a missing key are 0.
+    // For a missing key, every compare of the value fails, and the revisions, version and lease count as 0.
     if records.isEmpty { return compare.target != .value && compare.holds(for: nil) }
     return records.allSatisfy { compare.holds(for: $0) }
   }
@@ -118,7 +119,8 @@ extension ClusterState {
 }
 
 extension Compare {
-  /// Whether a key satisfies the compare; nil is a missing key, whose numbers are all 0. `.value` needs a record.
+  /// Whether a key satisfies the compare.
+  /// - Parameter record: nil for a missing key, whose numbers are all 0. Must not be nil if the target is `.value`.
   func holds(for record: Record?) -> Bool {
     let order: Int
     switch target {
@@ -164,7 +166,7 @@ extension TxnRequest {
     }
   }
 
-  /// Whether it has only range requests, so that it needs no log entry.
+  /// Whether both branches have only range requests, so that the transaction needs no log entry.
   public var isReadOnly: Bool {
     func isRange(_ operation: RequestOp) -> Bool { if case .requestRange = operation.request { true } else { false } }
     return success.allSatisfy(isRange) && failure.allSatisfy(isRange)

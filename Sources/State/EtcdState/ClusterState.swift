@@ -41,7 +41,7 @@ public struct ClusterState: Sendable {
   /// Whether compacted records are still in memory.
   public var needsSweep: Bool { store.needsSweep }
 
-  /// Frees some of the compacted records. No response depends on it; see ``Store/sweep(visiting:)``.
+  /// Frees some of the compacted records, which changes no response. See ``Store/sweep(visiting:)``.
   public mutating func sweep(visiting limit: Int) -> [Record] { store.sweep(visiting: limit) }
 
   /// See ``Store/cancelCompactions(after:)``.

@@ -32,8 +32,8 @@ public indirect enum LogCommand: Sendable {
   case roleGrantPermission(AuthRoleGrantPermissionRequest)
   case roleRevokePermission(AuthRoleRevokePermissionRequest)
 
-  /// The command in a log entry's request, or nil if the request doesn't change the state. That includes reads and
-  /// downgrade announcements; a separate entry lowers the cluster version.
+  /// The command in a log entry's request. Returns nil for a request that doesn't change the state, such as a read or
+  /// the announcement of a downgrade. (The cluster version is lowered by a separate entry.)
   public static func of(_ request: InternalRaftRequest) -> LogCommand? {
     if request.hasPut { return .put(request.put) }
     if request.hasTxn { return .txn(request.txn) }
@@ -102,7 +102,7 @@ public indirect enum LogCommand: Sendable {
     encoder.append(header, asField: 100)
   }
 
-  /// The request for an entry of the normal type. Its header carries the ID, as in etcd.
+  /// The request to store in a log entry of type `entryNormal`. As in etcd, the request's header carries the ID.
   public func request(id: UInt64, by caller: Caller) -> InternalRaftRequest {
     var request = InternalRaftRequest()
     request.header.id = id

@@ -3,7 +3,7 @@ import EtcdAPI
 import ProtobufWire
 
 /// A write to etcd's v2 store (`etcdserverpb.Request`, server/etcdserver/apply_v2.go). Members of etcd up to 3.5
-/// publish their names and the cluster version in this form, and 3.4 understands no other. 3.7 no longer reads it.
+/// publish their names and the cluster version this way. etcd 3.4 reads only this form, and etcd 3.7 can't read it.
 ///
 ///     field 1: ID    2: method ("PUT")    3: path ("/0/members/8e9e05c52164694d/attributes")    4: value
 public struct V2Request {
@@ -109,7 +109,7 @@ public struct V2Request {
 }
 
 extension EtcdError {
-  /// The error for v2 keys, which etch doesn't store. Its snapshots would also delete them on members that run etcd.
+  /// The error for v2 keys, which etch doesn't store. A snapshot sent by etch would also delete them on etcd members.
   public static func v2Keys(in place: String) -> EtcdError {
     EtcdError(
       .unimplemented, "\(place) has keys in etcd's v2 store, which etch would lose",

@@ -2,7 +2,7 @@ import Essentials
 import AccessControl
 import EtcdAPI
 
-/// The checks that etcd makes before a request reaches the log (server/etcdserver/api/v3rpc/key.go), in its order.
+// The checks that etcd makes before a request reaches the log (server/etcdserver/api/v3rpc/key.go), in etcd's order.
 
 extension RangeRequest {
   public func validate() throws(EtcdError) {
@@ -74,8 +74,8 @@ private struct Writes {
 
   init(of operations: [RequestOp]) throws(EtcdError) {
     for case .requestDeleteRange(let request) in operations.lazy.compactMap(\.request) {
-      // An end of "\0" means no upper bound. etcd takes it literally here, so such a delete overlaps nothing, and the
-      // order of the operations decides.
+      // An end of "\0" normally means no upper bound, but etcd's check takes it as a literal key. As in etcd, such a
+      // delete therefore conflicts with no put, and the result depends on the order of the operations.
       deletes.insert(from: request.key, to: request.rangeEnd.isEmpty ? request.key + [0] : request.rangeEnd)
     }
     for case .requestTxn(let nested) in operations.lazy.compactMap(\.request) {

@@ -29,10 +29,10 @@ extension WatchEvent {
 /// Events in revision order. Watches of the same key, which may number thousands, share a batch and its encoding.
 public final class EventBatch: Sendable {
   public let events: [WatchEvent]
-  public let byteCount: Int
+  public let byteCount: Int  // The approximate size of the events' records.
   /// The batches that were concatenated to make this one, if any.
   private let parts: [EventBatch]
-  private let cache = Mutex<[UInt8]?>(nil)
+  private let cache = Mutex<[UInt8]?>(nil)  // The result of `encoded(_:)`.
   private let cachedFragments = Mutex<[EventBatch]?>(nil)
 
   init(_ events: [WatchEvent]) {
@@ -68,7 +68,7 @@ public final class EventBatch: Sendable {
   }
 
   /// Splits the events so that no fragment with several events is larger than `limit` bytes.
-  /// - Parameter limit: the same in every call, because watches share the fragments.
+  /// - Parameter limit: must be the same in every call, because the first result is cached for the other watches.
   public func fragments(of limit: Int) -> [EventBatch] {
     cachedFragments.withLock { cache in
       if let cache { return cache }

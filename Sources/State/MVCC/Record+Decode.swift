@@ -14,7 +14,7 @@ extension Record {
     let sub = Int64(bigEndian: encodedRevision.loadUnaligned(fromByteOffset: 9, as: Int64.self))
     guard main > 0, sub >= 0, sub <= Int64(UInt32.max) else { return nil }
     let revision = Revision(main: main, sub: sub)
-    if keyValue.isEmpty, !isTombstone {
+    if keyValue.isEmpty, !isTombstone {  // `snapshot restore --bump-revision` writes an empty `KeyValue`.
       self = .revisionBump(to: revision)
       return
     }

@@ -19,7 +19,7 @@ extension Record {
   }
 
   /// Writes the record's value in the backend file: a `mvccpb.KeyValue`. For a tombstone the message has only the key,
-  /// and for a revision bump it is empty.
+  /// and for the keyless record of `snapshot restore --bump-revision` it is empty.
   /// - Parameter buffer: must hold at least ``keyValueByteCount`` bytes.
   public func encodeKeyValue(into buffer: UnsafeMutableRawBufferPointer) {
     var writer = BufferWriter(buffer: buffer)
@@ -48,7 +48,7 @@ extension Record {
 }
 
 extension [Record] {
-  /// Encodes a message in which the records are a repeated `mvccpb.KeyValue`, between fields that are encoded already.
+  /// Encodes the records as a repeated `mvccpb.KeyValue` field, between the already encoded fields `head` and `tail`.
   public func encoded(
     asField field: UInt64, withValues: Bool, after head: UnsafeRawBufferPointer, before tail: UnsafeRawBufferPointer
   ) -> [UInt8] {

@@ -74,8 +74,8 @@ public struct Record: @unchecked Sendable {
   public var keyCount: Int { Int(storage.header.keyCount) }
   public var valueCount: Int { Int(storage.header.valueCount) }
 
-  /// Approximate size of the record in a backend file: a pair and its page element, rounded up to whole pages if it
-  /// doesn't fit on one.
+  /// The approximate size of the record in a backend file: its key and value, plus 52 bytes for the parts shown below.
+  /// A record that doesn't fit on one bbolt page is rounded up to whole pages.
   ///
   ///     [ element 16 | revision 17 | numbers and tags, about 19 | key | value ]
   public var fileByteCount: Int {

@@ -12,6 +12,7 @@ extension ContiguousArray<Record> {
       while let (range, offset) = unsorted.popLast() {
         var group = UnsafeMutableBufferPointer(rebasing: pieces[range])
         group.sort { $0.bytes != $1.bytes ? $0.bytes < $1.bytes : $0.tieBreaker < $1.tieBreaker }
+        // Find each run of equal pieces whose keys continue, and queue it for sorting by the keys' next pieces.
         var start = range.lowerBound
         while start < range.upperBound {
           let first = pieces[start]

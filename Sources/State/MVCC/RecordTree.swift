@@ -12,9 +12,9 @@ import Platform
 ///
 /// Nodes shrink lazily: they are merged only when a quarter full.
 struct RecordTree<Order: RecordOrder>: Sendable {
-  /// The maximum number of elements in a node. They are copied when a shared node is written. Larger nodes make the tree
-  /// flatter; smaller ones make writes cheaper while a snapshot exists. With 32, a million keys need four levels, or
-  /// five if inserted in random order.
+  /// The maximum number of elements in a node. Larger nodes make the tree flatter. Smaller nodes make writes cheaper
+  /// while a snapshot exists, because writing to a shared node copies its elements. With 32, a million keys need four
+  /// levels, or five if inserted in random order.
   static var capacity: Int { 32 }
 
   private(set) var root = RecordNode()
@@ -30,9 +30,8 @@ final class RecordNode: @unchecked Sendable {
   var firsts: ContiguousArray<Record>
   /// Empty in a leaf.
   var children: ContiguousArray<RecordNode>
-  var count: Int
-  /// Records below that are not tombstones.
-  var live: Int
+  var count: Int  // The number of records in this subtree.
+  var live: Int  // The number of those records that are not tombstones.
 
   var isLeaf: Bool { children.isEmpty }
 
@@ -228,7 +227,7 @@ extension RecordTree {
   /// The effect of an update on the nodes above its leaf.
   private struct LeafChange {
     var replaced: Record?
-    var addedLive = 0
+    var addedLive = 0  // The change in the number of live records: -1, 0 or 1.
     /// True while the new record is the first of its subtree, on the way up from the leaf.
     var isFirst = false
   }

@@ -26,8 +26,9 @@ extension Store {
 
   /// Frees some of the compacted records, in steps short enough to fit between writes.
   ///
-  /// Each step continues through `history` from `sweepPosition`. Writes between steps never add garbage behind that
-  /// position, because a record that they supersede is still readable at or after the compacted revision.
+  /// Each step scans `history` for garbage (compacted records), starting at `sweepPosition`. Writes between steps add
+  /// no garbage to the scanned part, because a record that they replace is still readable at the compacted revision or
+  /// later.
   ///
   /// - Parameter limit: the number of records to visit, at least 2.
   /// - Returns: the removed records. Releasing them may take as long as removing them, so do it outside any lock.
@@ -84,7 +85,7 @@ extension Store {
 private struct GarbageScan {
   let revision: Int64
   var garbage: [Record] = []
-  /// The newest record so far of the current key, up to the revision.
+  /// The current key's newest record so far at or before `revision`. It becomes garbage if a newer such record follows.
   var survivor: Record?
 
   init(revision: Int64) { self.revision = revision }
@@ -112,8 +113,8 @@ private struct GarbageScan {
     if isOldTombstone || isSuperseded(record, in: store) { garbage.append(record) }
   }
 
-  /// Whether the key's newest record replaced `record` at or before the revision. A tombstone in `history` may itself
-  /// be the newest record.
+  /// Whether the key's newest record, which is in `heads`, replaced `record` at or before `revision`. False if `record`
+  /// is itself the newest, which is possible because a tombstone is in both `heads` and `history`.
   private func isSuperseded(_ record: Record, in store: Store) -> Bool {
     if !record.isTombstone && revision == store.revision { return true }  // Every put in `history` has been replaced.
     let head = record.withKey { store.heads.find($0) }!

@@ -14,11 +14,12 @@ extension Store {
 
     var crc = CRC32C()
     crc.update("key".utf8)
-    var skipped: Set<Revision> = []
+    var skipped: Set<Revision> = []  // The records that a compaction would discard ("garbage").
     if hasKeys(at: revision) {
       skipped = Set(garbage(at: revision).map(\.revision))
     } else if needsSweep {
-      // Without live keys, etcd hashes every record that survived its last compaction, so skip only unswept garbage.
+      // If no key exists at `revision`, etcd hashes every record that survived its last compaction. So skip only the
+      // records that the last compaction discarded, but that are still in memory.
       skipped = Set(garbage(at: compactedRevision).map(\.revision))
     }
     var buffer: [UInt8] = []

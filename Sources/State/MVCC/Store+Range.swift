@@ -58,6 +58,7 @@ extension Store {
   /// The number of keys attached to a lease. This is fast for any number.
   public func keyCount(of lease: Int64) -> Int {
     let noKey = UnsafeRawBufferPointer(start: nil, count: 0)
+    // Count up to where the next lease ID would begin. The largest ID has no successor.
     let end = lease == .max ? leased.liveCount : leased.liveCount(before: (lease + 1, noKey))
     return end - leased.liveCount(before: (lease, noKey))
   }
@@ -74,8 +75,8 @@ extension Store {
     try log.forEach(from: revision, body)
   }
 
-  /// Visits the records of a range from a revision on. Records of other keys may be among them, so the body must check.
-  /// If little or nothing was written to the range since, few records are read.
+  /// Visits the records of a range from a revision on. `body` may also get records of keys outside the range, and must
+  /// filter them out. If little or nothing was written to the range since the revision, few records are read.
   func forEachRecord(of range: KeyRange, since revision: Int64, _ body: (Record) -> Bool) {
     if range.end == .single {
       range.start.withUnsafeBytes { forEachRecord(of: $0, since: revision, body) }
@@ -84,6 +85,7 @@ extension Store {
     }
   }
 
+  /// Visits one key's records from a revision on: first the older ones in `history`, then the newest one in `heads`.
   private func forEachRecord(of key: UnsafeRawBufferPointer, since revision: Int64, _ body: (Record) -> Bool) {
     guard let head = heads.find(key), head.modRevision >= revision else { return }
     var continues = true
@@ -149,7 +151,7 @@ extension Store {
     var writeBudget = count
     forEachRecord(since: revision + 1) { record in
       record.withKey { key in
-        // Adjust the count once per key, at the key's last write.
+        // Once per key, at its last write: subtract the key if it exists now, and add it if it existed at `revision`.
         guard range.contains(key), heads.find(key)?.revision == record.revision else { return }
         if !record.isTombstone { count -= 1 }
         if let earlier = historicalRecord(of: key, at: revision), !earlier.isTombstone { count += 1 }

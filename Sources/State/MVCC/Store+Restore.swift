@@ -2,13 +2,12 @@ import Dispatch
 import Synchronization
 
 extension Store {
-  /// Creates a store from the records of a checkpoint. Sorting them by key once takes a fraction of the time of inserting
-  /// them one by one.
+  /// Creates a store from a checkpoint's records. It sorts them once, which is much faster than inserting each record.
   ///
   /// - Parameters:
   ///   - records: in the order of ``forEachRecord(since:_:)``.
   ///   - compactedRevision: the saved store's compacted revision; -1 for none.
-  ///   - sweptRevision: the saved store's swept revision; nil means `compactedRevision`.
+  ///   - sweptRevision: the last compaction whose records the saved store had freed; nil means `compactedRevision`.
   ///   - revision: the saved store's revision, if known. It can't be derived from the records if the newest were
   ///     compacted away.
   public init(

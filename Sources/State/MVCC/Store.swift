@@ -4,7 +4,7 @@
 ///     a                      put                     put      created 2, versions 1 and 2
 ///     b                            put   del   put            deleted and created again: create revisions 3 and 5
 ///
-///     heads       a@6  b@5                     the newest record of each key, for current reads
+///     heads       a@6  b@5                     the newest record of each key (key@revision), for current reads
 ///     history     a@2  b@3  b@4†               older records and all tombstones (†), for past reads
 ///                                              and for compaction, which looks at nothing else
 ///     log         2 3 4† 5 6                   by revision, for watches, hashes and checkpoints
@@ -25,8 +25,8 @@ public struct Store: Sendable {
   public internal(set) var revision: Int64 = 1
   /// The revision of the last compaction; -1 before the first one, as in etcd.
   public internal(set) var compactedRevision: Int64 = -1
-  /// The last compaction whose garbage is freed completely; equal to ``compactedRevision`` unless a sweep is in
-  /// progress.
+  /// The revision of the last compaction whose discarded records have all been freed. A "sweep" frees them gradually,
+  /// and until it has finished, this is less than ``compactedRevision``.
   public internal(set) var sweptRevision: Int64 = -1
   var sweepPosition = SweepPosition()
   /// Writes of the open transaction.

@@ -22,7 +22,7 @@ public struct WatchSlots<Value: Sendable>: Sendable {
       if slot < ids.count, ids[slot] == id {
         yield &slots[slot]
       } else {
-        var new: Value?
+        var new: Value?  // The ID has no entry. Create one only if the caller assigns a value.
         yield &new
         guard new != nil else { return }
         while ids.count <= slot {

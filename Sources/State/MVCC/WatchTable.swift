@@ -17,8 +17,8 @@ public enum WatchDelivery: Sendable {
 ///                                    ^                              |
 ///                                    +------ queue is full ---------+
 ///
-/// A watch whose client doesn't read costs a bounded queue at most; after that its events stay in the store. This type
-/// never waits or sends: ``publish(_:at:)`` returns the watches that have become ready.
+/// If a client stops reading, its watch's queue fills up to a limit, and further events stay in the store. This type
+/// never waits or sends: ``publish(_:at:)`` returns the watches that have a message to send.
 public struct WatchTable: Sendable {
   public typealias ID = Int
 
@@ -78,7 +78,7 @@ public struct WatchTable: Sendable {
       revision >= nextRevision && interest.wantsKind(of: record)
     }
 
-    /// Queues a revision's events. If the queue is full, returns false, and the events are to be read from the store.
+    /// Queues a revision's events. If the queue is full, drops it and returns false; the watch must become unsynced.
     mutating func enqueue(_ batch: EventBatch, at revision: Int64) -> Bool {
       // Exempt the oldest batch from the byte limit. Otherwise any write after a large one would make every watch
       // unsynced, and each would read its own copy of the large batch.
@@ -93,7 +93,7 @@ public struct WatchTable: Sendable {
       return isWithinLimits
     }
 
-    /// Forgets the undelivered batches, which are to be read from the store.
+    /// Discards the undelivered batches, and sets `nextRevision` so that their events are read from the store instead.
     mutating func dropQueue() {
       if let first = queue.first { nextRevision = first.revision }
       (queue, queuedBytes) = ([], 0)
@@ -126,7 +126,7 @@ public struct WatchTable: Sendable {
     }
   }
 
-  /// The maximum number of undelivered batches of a synced watch. With more, it becomes unsynced. etcd has the same limit.
+  /// The maximum number of undelivered batches of a synced watch, as in etcd. With more, the watch becomes unsynced.
   static let queueLimit = 128
   /// The maximum bytes of undelivered batches of a synced watch. Batches cache their encoding, so clients that don't
   /// read would otherwise fill the memory with copies.
@@ -147,7 +147,7 @@ public struct WatchTable: Sendable {
   private var freeIDs: [ID] = []
   /// The synced watchers.
   private var synced = WatchIndex()
-  /// Incremented whenever a watcher becomes synced, to detect the watchers that a prepared ``Matches`` lacks.
+  /// Incremented whenever a watcher becomes synced, to detect watchers synced after a ``Matches`` was built.
   private var syncGeneration = 0
 
   public init() {}
@@ -177,7 +177,7 @@ public struct WatchTable: Sendable {
   /// Requests a progress message, sent once all earlier events are delivered.
   public mutating func requestProgress(_ id: ID) { watchers[id]?.isProgressWanted = true }
 
-  /// Whether `take` may return a message for the watch of a store at `revision`, or the watch is closed.
+  /// Whether `take` may return a message for the watch when the store is at `revision`. Also true for a closed watch.
   public func isReady(_ id: ID, at revision: Int64) -> Bool {
     watchers[id]?.isReady(at: revision) ?? true
   }
@@ -222,7 +222,7 @@ public struct WatchTable: Sendable {
 
   /// Builds a revision's events for each synced watch. Watches with the same range and options share a batch.
   public func matches(of changes: [Change], at revision: Int64) -> Matches {
-    var groupsByFirstID: [ID: (ids: [ID], changes: [Change])] = [:]  // One group per watched range.
+    var groupsByFirstID: [ID: (ids: [ID], changes: [Change])] = [:]  // One per range, keyed by its first watch.
     for change in changes where !synced.isEmpty {
       for ids in synced.groups(matching: change.record) {
         groupsByFirstID[ids[0], default: (ids, [])].changes.append(change)
@@ -249,7 +249,7 @@ public struct WatchTable: Sendable {
     let batch = EventBatch([WatchEvent(change, at: revision, withPrevious: false)])
     let batchWithPrevious = EventBatch([WatchEvent(change, at: revision, withPrevious: true)])
     var ready: [ID] = []
-    /// Returns false if the watcher's queue is full.
+    /// Queues the event if the watcher wants it. Returns false only if the watcher's queue is full.
     func offer(to watcher: inout Watcher, _ id: ID) -> Bool {
       guard watcher.wants(change.record, at: revision) else { return true }
       ready.append(id)
@@ -348,8 +348,8 @@ public struct WatchTable: Sendable {
     return replay
   }
 
-  /// Records that a replayed batch was read, for a store now at `revision`.
-  ///
+  /// Advances a watch past a replayed batch, and makes it synced if it has caught up with `revision`, the store's
+  /// current revision. Closes the watch if its events were compacted.
   /// - Returns: the message to send; nil if the batch is empty, or the watch has since advanced or been closed.
   public mutating func finishReplay(_ id: ID, _ replay: Replay, at revision: Int64) -> WatchDelivery? {
     guard let watcher = watchers[id], !watcher.isSynced, watcher.nextRevision <= replay.nextRevision else { return nil }

@@ -1,8 +1,9 @@
 /// Turns sorted pairs into the pages of a backend file in bbolt's format.
 ///
 /// The file begins with two meta pages, whose contents are known only at the end. ``BoltWriter`` seeks back to write
-/// them. To stream a file instead, make two passes, and get the meta pages from a first one with `onlyMeasures`.
+/// them. To stream a file instead, encode it twice: first with `onlyMeasures` to get the meta pages, then in full.
 public struct BoltEncoder: Sendable {
+  /// What is known only after the last page: the two meta pages, and the size of the file.
   public struct Head: Sendable {
     public let metaPages: [UInt8]
     public let fileSize: Int
@@ -58,7 +59,7 @@ public struct BoltEncoder: Sendable {
 
   private mutating func endBucket() {
     guard let name = bucket.take() else { return }
-    // bbolt stores small buckets inline, too. An empty database is then as small as etcd's.
+    // Store a small bucket inline in its parent's page, as bbolt does, so that an empty database is as small as etcd's.
     let inlinePage = tree.inlinePage
     // The bucket header: the root page (0 if inline), then the sequence number.
     var value: [UInt8] = []

@@ -9,11 +9,11 @@ public struct BoltReader: Sendable {
   private let file: any DiskFile
   private let meta: Meta
   private let checksums: PageChecksums?
-  private(set) var roots: [[UInt8]: Root] = [:]
+  private(set) var roots: [[UInt8]: Root] = [:]  // The root of each bucket's tree, by the bucket's name.
 
   enum Root {
     case page(UInt64)
-    /// The page of a small bucket, stored within the page that names it.
+    /// The only page of a small bucket, which is embedded in the page with the ID `page`.
     case inline([UInt8], page: UInt64)
   }
 
@@ -36,7 +36,7 @@ public struct BoltReader: Sendable {
         what: "the file ends before its \(meta.pageCount) pages")
     }
     checksums = try Self.checksums(file, meta)
-    // Recognize BoltWriter by its transaction IDs, 0 and 1. The page count rules out a new, four-page file from etcd.
+    // BoltWriter uses only the transaction IDs 0 and 1. So does a new file from etcd, but that has only four pages.
     let isFromBoltWriter = meta.transaction <= 1 && meta.pageCount > 4
     // A file from BoltWriter must have checksums, unless etcd has since reused their page.
     if checksums == nil, isFromBoltWriter, try !Self.isChecksumPageReused(file, meta) {
@@ -84,12 +84,13 @@ public struct BoltReader: Sendable {
     fileprivate var roots: ArraySlice<Root>
   }
 
-  /// Divides a bucket into at most `count` parts of similar size, which threads can read at once. Whether the keys ascend
-  /// from one part to the next is for the caller to check.
+  /// Divides a bucket into at most `count` parts of similar size, which threads can read in parallel. The caller must
+  /// check that the keys ascend from one part to the next.
   public func parts(of bucket: String, count: Int) throws(BoltError) -> [Part] {
     guard let bucketRoot = roots[Array(bucket.utf8)] else { return [] }
     var level = [bucketRoot]
-    // The root's children may be few and differ greatly in size, so descend until there are enough to divide evenly.
+    // The root's children may be few and differ greatly in size. To divide evenly, descend up to three levels, until
+    // there are four subtrees for each part.
     for _ in 0..<3 where count > 1 && level.count < 4 * count {
       var nextLevel: [Root] = []
       for root in level {
@@ -118,8 +119,7 @@ public struct BoltReader: Sendable {
     if let failure { throw failure }
   }
 
-  /// etcd's hash of a backend file: the CRC-32C of each bucket's name and its pairs. Calls `body` for each pair on the
-  /// way.
+  /// etcd's hash of a backend file: the CRC-32C of each bucket's name and its pairs. Also calls `body` for each pair.
   public func checksum(
     _ body: (_ bucket: String, _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws -> Void = {
       _, _, _ in
@@ -163,7 +163,7 @@ public struct BoltReader: Sendable {
     for child in children { try walk(page: child, depth: depth + 1, &lastKey, &pagesLeft, visit) }
   }
 
-  /// The pages that a branch names; nil for a leaf.
+  /// The IDs of a branch page's children; nil for a leaf. See ``Page`` for the layout of a branch element.
   private func children(of bytes: [UInt8], _ id: UInt64) throws(BoltError) -> [UInt64]? {
     let (kind, count) = bytes.withUnsafeBytes { ($0.pageKind, $0.elementCount) }
     if kind == Page.Kind.leaf { return nil }
@@ -259,7 +259,7 @@ public struct BoltReader: Sendable {
       return bytes.withUnsafeBytes { Meta($0) }
     }
     let first = try meta(at: 0)
-    // If the first one is damaged, the page size is unknown, so try all possible positions of the second.
+    // If the first meta page is damaged, the page size is unknown, so try all possible positions of the second.
     let pageSizes = if let first { [Int(first.pageSize)] } else { Page.sizes }
     for size in pageSizes {
       guard let second = try meta(at: size), second.pageSize == size else { continue }
@@ -297,7 +297,8 @@ public struct BoltReader: Sendable {
       guard magic == PageChecksums.magic else { return [] }
       return try file.read(Int(meta.pageCount - start) * pageSize, at: Int(start) * pageSize)
     }
-    // Treat transaction 0 as 1, the table's stamp, because `meta` has 0 if the second meta page is damaged.
+    // BoltWriter marks the table with transaction 1, that of the second meta page. If that page is damaged, `meta` is
+    // the first page, with transaction 0, and the table is still valid.
     return PageChecksums(bytes, transaction: max(1, meta.transaction))
   }
 }

@@ -13,7 +13,7 @@ public struct BoltSalvage {
   private var visited: Set<UInt64> = []
   /// False if the list of buckets is lost, so that all leaves are strays.
   public let hasBuckets: Bool
-  /// True if the buckets may be those from before the last transaction.
+  /// True if damage may hide the file's last transaction, so that the buckets may show an earlier state.
   public let mayBeBehind: Bool
   /// Whether pages are verified against checksums. Files written by etcd have none.
   public let verifiesPages: Bool
@@ -23,7 +23,8 @@ public struct BoltSalvage {
     let metas = (try? BoltReader.metas(file)) ?? []
     let pageSize = metas.first.map { Int($0.pageSize) } ?? Self.guessPageSize(of: file)
     let pageCount = min(UInt64(size / pageSize), metas.first?.pageCount ?? .max)
-    // Recognize ``BoltWriter`` by its transaction IDs, 0 and 1. Both name the same tree, so neither can be behind.
+    // BoltWriter uses only the transaction IDs 0 and 1, and both its meta pages refer to the same, current tree. A file
+    // without valid meta pages passes this test too, so that it is searched for BoltWriter's checksums.
     let isFromBoltWriter = metas.allSatisfy { $0.transaction <= 1 }
     let checksums = isFromBoltWriter ? Self.checksums(in: file, pageSize: pageSize, pageCount: pageCount) : nil
     func reader(root: UInt64) -> BoltReader {
@@ -37,7 +38,8 @@ public struct BoltSalvage {
     }
     let readers = metas.map { readerWithBuckets(root: $0.root) }
     var intact = readers.compactMap(\.self).first
-    // Without meta pages, search for the list of buckets. That is safe only in etch's files, which have no stale lists.
+    // Without meta pages, search for the list of buckets. This is safe only in a file from BoltWriter, as the checksums
+    // show it to be, because etcd leaves outdated lists in free pages.
     if metas.isEmpty, checksums != nil { intact = (0..<pageCount).reversed().lazy.compactMap(readerWithBuckets).first }
     self.reader = intact ?? reader(root: 0)
     (self.pageSize, self.pageCount) = (pageSize, pageCount)
@@ -66,7 +68,7 @@ public struct BoltSalvage {
       }
       guard !isOverwritten, let leafPairs = pairs(in: bytes, id) else { continue }
       body(leafPairs)
-      // Also report inline buckets, whose values begin with a root page number of 0.
+      // Also report the pairs of small buckets that are stored inline. Such a value begins with a root page ID of 0.
       for pair in leafPairs where pair.value.starts(with: repeatElement(0, count: 8)) {
         if let inline = pairs(in: Array(pair.value.dropFirst(Page.bucketHeaderSize)), id) { body(inline) }
       }
@@ -106,6 +108,7 @@ public struct BoltSalvage {
     return pairs
   }
 
+  /// The first key and the page ID of each child; nil if the branch is invalid. See ``Page`` for the layout.
   private func children(in branch: [UInt8]) -> [(key: [UInt8], page: UInt64)]? {
     branch.withUnsafeBytes { bytes in
       let count = bytes.elementCount

@@ -8,7 +8,7 @@
 enum Page {
   static let headerSize = 16
   static let elementSize = 16
-  /// The sizes that a file's pages may have.
+  /// The sizes that a file's pages may have: the powers of two from 512 bytes to 64 KiB.
   static let sizes = (9...16).map { 1 << $0 }
 
   enum Kind {
@@ -38,7 +38,7 @@ struct Meta: Equatable {
   var pageCount: UInt64
   var transaction: UInt64
 
-  /// Decodes a meta page's contents; nil if they are invalid.
+  /// Decodes a meta page's contents, laid out as in ``bytes``; nil if they are invalid. The last field is a checksum.
   init?(_ bytes: UnsafeRawBufferPointer) {
     guard bytes.count >= Self.size, bytes.number(at: 0, UInt32.self) == Self.magic,
       bytes.number(at: 4, UInt32.self) == Self.version,

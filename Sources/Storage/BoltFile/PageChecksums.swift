@@ -6,7 +6,7 @@ import Platform
 /// bbolt ignores:
 ///
 ///     | meta | meta | tree pages …… | freelist | table |
-///                   '---------- covered ------'   magic 8 | transaction 8 | count 8 | own checksum 4 | checksums 4 each
+///                   '---------- covered ------'  magic 8 | transaction 8 | count 8 | own checksum 4 | checksums 4 each
 ///
 /// When etcd writes to the file, the meta page's transaction changes, which invalidates the table.
 struct PageChecksums: Equatable {
@@ -35,7 +35,7 @@ struct PageChecksums: Equatable {
 
   init() {}
 
-  /// Reads a table; nil if there is none for this transaction.
+  /// Reads a table with the layout shown above; nil if it is damaged or was written for another transaction.
   init?(_ bytes: [UInt8], transaction: UInt64) {
     guard bytes.count >= Self.headerSize, bytes.starts(with: Self.magic) else { return nil }
     let isValid = bytes.withUnsafeBytes { buffer in

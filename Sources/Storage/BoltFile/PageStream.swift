@@ -26,7 +26,7 @@ struct PageStream {
   mutating func finish(root: UInt64) -> BoltEncoder.Head {
     let tableSize = PageChecksums.headerSize + 4 * (Int(nextPage) - PageChecksums.firstPage + 1)
     // The table contains the freelist's checksums, and the freelist the table's page numbers, so their sizes depend on
-    // each other. Grow both until they fit, with 4 bytes per checksum and 8 per page number.
+    // each other. Grow both until they fit, with 4 bytes per checksum, 8 per page number, and a spare entry in each.
     var freelistPages = 1
     var tablePages = 0
     while true {

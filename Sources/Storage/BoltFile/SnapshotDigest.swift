@@ -10,7 +10,7 @@ public enum SnapshotDigest: Sendable {
 
   public static let size = SHA256.byteCount
 
-  /// Reads the whole file, if it ends in a digest.
+  /// Verifies a file's digest. This reads the whole file, unless the digest is missing.
   public init(of file: any DiskFile) throws(DiskError) {
     let end = try file.size() - Self.size
     // Page sizes are multiples of 512, so the file's size shows whether a digest follows the pages.

@@ -35,7 +35,7 @@ struct TreeBuilder {
   }
 
   private var leaf = Node(kind: Page.Kind.leaf)
-  private var branches: [Node] = []
+  private var branches: [Node] = []  // The branch being filled at each level, lowest first.
 
   /// - Parameter fill: writes the value.
   @inline(__always)
@@ -50,7 +50,7 @@ struct TreeBuilder {
     leaf.add(key, valueCount: valueCount, flags: flags, fill: fill)
   }
 
-  /// The whole tree as one page, if it is small enough to be stored inside the element that names it.
+  /// The whole tree as one page, if it is small enough to be stored inline, in the bucket's entry in its parent.
   var inlinePage: [UInt8]? {
     guard branches.isEmpty, leaf.size <= Self.pageSize / 4 else { return nil }
     var bytes = [UInt8](repeating: 0, count: leaf.size)

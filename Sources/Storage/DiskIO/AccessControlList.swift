@@ -14,6 +14,7 @@ struct AccessControlList: Hashable, Sendable {
       if acl_copy_ext(&copy, list, max(0, acl_size(list))) > 0 { bytes = copy }
     }
 
+    /// Sets an open file's ACL. Returns false on failure, except that a failure to set an empty ACL is ignored.
     func apply(to descriptor: Int32) -> Bool {
       guard let list = bytes.isEmpty ? acl_init(0) : acl_copy_int(bytes) else { return false }
       defer { acl_free(UnsafeMutableRawPointer(list)) }
@@ -40,9 +41,9 @@ struct AccessControlList: Hashable, Sendable {
       return true
     }
 
-    /// Adds `x` to each entry that has `r`.
+    /// Adds the execute permission (1) to each entry that has the read permission (4).
     mutating func addExecuteForReaders() {
-      // A version of 4 bytes precedes the entries. Each has 2 bytes for its type, 2 for its permissions and 4 for an ID.
+      // A 4-byte version precedes the entries. Each has 2 bytes for its type, 2 for its permissions and 4 for an ID.
       for index in stride(from: 6, to: bytes.count, by: 8) { bytes[index] |= (bytes[index] & 4) >> 2 }
     }
   #endif

@@ -4,7 +4,7 @@ import Platform
 /// discarded. If several processes write the same file, the last to commit wins.
 ///
 /// Where the file system allows it, the contents have no name until they are complete, so not even SIGKILL leaves a
-/// partial file. Elsewhere they have a unique hidden name, which `deinit` removes, so release the object on a signal.
+/// partial file. Elsewhere they are in a hidden file that `deinit` removes, so release the object on a signal.
 public final class AtomicFile {
   /// The new contents. Errors name the destination.
   public let contents: any DiskFile
@@ -16,7 +16,7 @@ public final class AtomicFile {
   private var appendedSize = 0
 
   /// Starts writing the file at `path`. An existing file keeps its ``AccessRights``, and symbolic links keep pointing
-  /// to it. Another user's entry in a ``SharedDirectory`` is replaced as if it didn't exist.
+  /// to it. Another user's file or link in a shared directory such as /tmp is replaced as if it didn't exist.
   ///
   /// - Parameter rightsIfNew: nil makes a new file readable only by its owner.
   public convenience init(_ path: String, rightsIfNew: AccessRights? = nil) throws(DiskError) {
@@ -68,6 +68,7 @@ public final class AtomicFile {
   public func commit(isDurable: Bool = true) throws(DiskError) {
     let oldRights = AccessRights(of: destination)
     let replacesFile = oldRights != nil
+    // Always sync before replacing a file. Otherwise a power failure could lose both the old and the new contents.
     if isDurable || replacesFile { try contents.sync() }
     if !temporaryPathExists {
       // Give the unnamed file its temporary name first, because `linkat` can't replace the destination.

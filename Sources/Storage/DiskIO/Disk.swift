@@ -65,15 +65,14 @@ public protocol DiskFile: AnyObject, Sendable {
   /// reserve space, it only extends the file.
   func preallocate(_ size: Int) throws(DiskError)
 
-  /// The first offset, from the given one on, that may have been written; everything before it reads as zeros. Nil if
-  /// the rest of the file was never written.
+  /// Skips a hole, like `SEEK_DATA`: returns the first position at or after `offset` that may have been written. The
+  /// skipped bytes read as zeros. Returns nil if the rest of the file was never written.
   func nextWritten(from offset: Int) throws(DiskError) -> Int?
 
   /// Makes everything written so far, and the size, durable (fdatasync).
   func sync() throws(DiskError)
 
-  /// Locks the file for this process until it is closed. If another process holds the lock, throws at once and names
-  /// that process.
+  /// Locks the file until it is closed. If another process holds the lock, throws at once and names that process.
   func lock() throws(DiskError)
 
   /// Closes the file and releases its lock. Later calls fail.

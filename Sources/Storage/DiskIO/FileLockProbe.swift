@@ -18,8 +18,8 @@ package enum FileLockProbe {
     return names.filter { $0.hasSuffix(".wal") }.map { "\(directory)/\($0)" }.first(where: hasRecordLock)
   }
 
-  /// True for the database or a WAL file of a running member. This checks the path as well as the locks, because a
-  /// script may lock its own output file.
+  /// True for the database or a WAL file of a running member. The path must also look like that of a member's file. A
+  /// lock alone proves nothing, because a script may lock its own output file.
   package static func belongsToRunningMember(_ path: String) -> Bool {
     let directory = PosixDisk.folder(of: path)
     if path.hasSuffix(".wal") { return lockedFile(inWALDirectory: directory) != nil }

@@ -43,7 +43,7 @@ struct MemoryPages: Sendable {
     let count = (newSize + Self.pageSize - 1) / Self.pageSize
     if newSize < size {
       pages.removeLast(pages.count - count)
-      // If the file grows again, these bytes must read as zeros.
+      // Clear the part of the last page that is cut off, because it must read as zeros if the file grows again.
       let rest = newSize % Self.pageSize
       if rest != 0, pages[count - 1] != nil {
         for index in rest..<Self.pageSize { pages[count - 1]![index] = 0 }

@@ -19,7 +19,7 @@ public final class PinnedFile: Sendable {
 
   deinit { close(descriptor) }
 
-  /// The space that is left on its file system; nil if that is unlimited or unknown.
+  /// The space that is left on the file's file system; nil if that is unlimited or unknown.
   public var freeBytes: Double? {
     var system = statvfs()
     guard fstatvfs(descriptor, &system) == 0, system.f_blocks > 0 else { return nil }

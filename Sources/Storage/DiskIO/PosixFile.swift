@@ -65,7 +65,7 @@ final class PosixFile: DiskFile {
     #if os(Linux)
       let seekData: Int32 = 3  // SEEK_DATA
     #else
-      let seekData: Int32 = 4
+      let seekData: Int32 = 4  // SEEK_DATA on Darwin
     #endif
     let found = lseek(openDescriptor, off_t(offset), seekData)
     if found >= 0 { return Int(found) }

@@ -1,7 +1,8 @@
 import Platform
 import ProtobufWire
 
-/// The encoding of a record in a segment. Frames begin at multiples of 8, so a crash can't tear a length:
+/// The encoding of a record in a segment. Frames begin at multiples of 8, so a length field never spans two disk
+/// sectors, and a crash can't leave it half written:
 ///
 ///      0         8                                               8 + length   8-aligned
 ///     +---------+-----------------------------------------------+------------+
@@ -13,14 +14,14 @@ import ProtobufWire
 /// it also covers the records before it.
 struct Frame {
   static let lengthSize = 8
-  /// The maximum size of a record without its payload: two tags with numbers, and a tag with a length.
+  /// The maximum size of a record without its payload: the kind, the checksum and the payload's length, with tags.
   static let headerSizeMax = 2 + 6 + 11
   // The protobuf tags of the record's fields.
   static let kindTag: UInt8 = 0x08
   static let checksumTag: UInt8 = 0x10
   static let payloadTag: UInt8 = 0x1a
 
-  /// Appends a record's frame to `bytes`, and its payload to the checksum.
+  /// Appends a record's frame to `bytes`, and adds its payload to `chain`, the log's running checksum.
   static func encode(
     _ kind: LogRecord.Kind, _ payload: ArraySlice<UInt8>, chain: inout CRC32C, into bytes: inout [UInt8]
   ) {
@@ -72,7 +73,7 @@ struct StoredRecord {
         guard let number = UInt32(exactly: value) else { return nil }
         checksum = number
       case Frame.payloadTag:
-        guard value <= 1 << 56 else { return nil }
+        guard value <= 1 << 56 else { return nil }  // A record's length has only 56 bits.
         payload = rest.startIndex..<rest.startIndex + Int(value)
         if isPrefix { return }
         guard payload.upperBound <= bytes.count else { return nil }

@@ -13,7 +13,7 @@ extension LogReader {
 
   /// Calls `body` for each record and each place of damage, in order, and continues after damage.
   ///
-  /// - Parameter index: the last entry that the caller doesn't need. Older segments are skipped.
+  /// - Parameter index: the caller needs the entries after this index. Reading starts in the segment that contains it.
   public static func scan<Failure: Error>(
     in folder: String, on disk: any Disk, from index: UInt64 = 0, _ body: (ScanItem) throws(Failure) -> Void
   ) throws(Failure) {
@@ -60,7 +60,7 @@ private struct SegmentScanner {
     }
   }
 
-  /// Classifies a step without a record as a clean end (nil), a torn write or damage, and moves past any damage.
+  /// Classifies a read that found no record as a clean end (nil), a torn write or damage, and moves past any damage.
   private mutating func item(
     after step: SegmentReader.Step, _ reader: inout SegmentReader
   ) throws(DiskError) -> LogReader.ScanItem? {
@@ -72,16 +72,18 @@ private struct SegmentScanner {
     case .nothing:
       isAtEnd = true
       chain = reader.chain
-      // Report a clean end only after some records. An empty segment is damaged, because none is created empty.
-      if offset > 0 { return nil }
+      // A segment is never created empty, so one without records is reported as damaged below.
+      let hasRecords = offset > 0
+      if hasRecords { return nil }
     case .torn:
       isAtEnd = try !reader.skipDamage()
-      // etcd treats any zeroed sector as a torn write. If valid records follow, report damage instead, because they may
-      // have been acknowledged.
+      // etcd treats any zeroed sector as a torn write. Accept that only at the very end of the log. If valid records or
+      // other segments follow, report damage below, because their writes may have been acknowledged.
       if isAtEnd, isLast { return .tornEnd }
     case .damage:
       isAtEnd = try !reader.skipDamage()
     }
+    // A running member may be appending to the last segment. Treat its unfinished write like a torn one.
     if isLast, offset > 0, try wasAppended(to: reader.file, at: offset, continuing: checksum, since: step) {
       isAtEnd = true
       return .tornEnd

@@ -3,7 +3,7 @@ import Platform
 
 /// Reads the write-ahead log of a stopped node without modifying it.
 public enum LogReader {
-  /// Calls `body` for each record in order. A torn tail, which ``RecoveredLog`` would cut off, ends the log.
+  /// Calls `body` for each record in order. Throws on damage, but ignores a last write that a crash left incomplete.
   public static func forEachRecord(
     in folder: String, on disk: any Disk, _ body: (LogRecord) throws -> Void
   ) throws {

@@ -2,10 +2,10 @@
 public struct LogRecord: Sendable, Equatable {
   /// The record types, numbered as in etcd's `server/storage/wal`.
   public enum Kind: UInt64, Sendable {
-    /// Identifies the member. It is at the head of every segment, always the same.
+    /// Identifies the member. Every segment has the same metadata record at its head.
     case metadata = 1
     case entry = 2
-    /// Replaces the previous state, and is repeated at the head of every segment.
+    /// Raft's hard state. It replaces the previous state, and is repeated at the head of every segment.
     case state = 3
     /// The checksum so far. The log writes these records itself and doesn't return them.
     case checksum = 4

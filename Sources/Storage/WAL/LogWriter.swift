@@ -7,10 +7,10 @@ import Platform
 ///     [checksum][metadata][state] [batch][batch]…   [checksum][metadata][state] [batch] 0000000000
 ///
 /// The format is etcd's (`server/storage/wal`). Each batch begins with a checksum record, which etcd also accepts.
-/// Recovery uses it to tell a torn batch from a damaged one.
+/// Recovery uses these records to tell a torn batch, which a crash left incomplete, from one that was damaged later.
 ///
-/// After a failed append it is unknown what reached the disk, so the log accepts no more appends; opening it again
-/// recovers. Call it from one thread at a time.
+/// After a failed append it is unknown what reached the disk, so the log accepts no more appends until it is reopened
+/// and recovered. Use a writer from one thread at a time.
 public final class LogWriter {
   /// Size at which a segment is closed and the next one begun: etcd's 64 MB.
   public static let segmentSize = 64_000_000
@@ -19,7 +19,7 @@ public final class LogWriter {
   static let zeroFillSize = 256 << 10
 
   public let folder: String
-  /// Bytes of records appended since it was opened.
+  /// The bytes of records appended since the log was opened.
   public private(set) var byteCount = 0
   let disk: any Disk
   let segmentSize: Int
@@ -31,7 +31,7 @@ public final class LogWriter {
   /// The tail contains written zeros from `position` up to here.
   private var zeroedEnd: Int
   private var chain: CRC32C  // The running checksum of all payloads.
-  private var metadata: LogRecord?
+  private var metadata: LogRecord?  // The latest metadata and state records are repeated in each new segment.
   private var state: LogRecord?
   private var failure: LogError?
   private var buffer: [UInt8] = []
@@ -52,7 +52,7 @@ public final class LogWriter {
     self.state = state
   }
 
-  /// Includes the tail, but no segment that was released.
+  /// The number of segments, including the tail but not those given up by ``release(upTo:keeping:)``.
   public var segmentCount: Int { segments.count }
 
   /// Whether the directory contains a log.
@@ -84,8 +84,8 @@ public final class LogWriter {
     return segments
   }
 
-  /// Creates a log. After a crash, its first segment exists with its contents or not at all. The directory may exist
-  /// already: a mount point can be neither created nor renamed.
+  /// Creates a log. After a crash, its first segment exists with its contents or not at all. An existing directory is
+  /// used as it is, because it may be a mount point, which can be neither created nor renamed.
   /// - Parameter records: the first batch, which must include the metadata.
   public static func create(
     _ folder: String, on disk: any Disk, _ records: [LogRecord], segmentSize: Int = LogWriter.segmentSize
@@ -107,8 +107,7 @@ public final class LogWriter {
 
   /// Writes a batch of records and syncs it. The batch is durable when this returns.
   /// - Parameters:
-  ///   - nextIndex: the index of the batch's first entry, or of the next one if it has none. A new segment is named
-  ///     after it.
+  ///   - nextIndex: the index of the next entry to be written, in this batch or later. It names a new segment.
   ///   - mayBeginSegment: asked when the tail is full. If false, the tail grows instead.
   ///   - written: called between the write and the sync.
   public func append(
@@ -132,13 +131,13 @@ public final class LogWriter {
   /// - Returns: the segments for the caller to remove, or nil if there are none.
   public func release(upTo index: UInt64, keeping count: Int = 1) -> ReleasedSegments? {
     let surplus = min(segments.lastIndex { $0.firstIndex <= index } ?? 0, segments.count - count)
-    // Keep all segments after a failed append, which may have held the record of the checkpoint that replaces them.
+    // After a failed append, keep all segments. The lost batch may have recorded the checkpoint that replaces them.
     guard surplus > 0, failure == nil else { return nil }
     segments.removeFirst(surplus)
     return ReleasedSegments(folder: folder, disk: disk, firstNeeded: segments[0].sequence)
   }
 
-  /// The bytes to append until the tail is full, or its length is a multiple of `size`.
+  /// The number of bytes to append until the tail is full or reaches the next multiple of `size`, whichever is first.
   public func distanceToMultiple(of size: Int) -> Int { min(size - position % size, segmentSize - position) }
 
   public func close() {
@@ -150,7 +149,7 @@ public final class LogWriter {
     Frame.encode(.checksum, [], chain: &chain, into: &buffer)
     for record in records { Frame.encode(record.kind, record.payload, chain: &chain, into: &buffer) }
     let end = position + buffer.count
-    if end > zeroedEnd, end < segmentSize {
+    if end > zeroedEnd, end < segmentSize {  // Pad the write with zeros up to the next multiple of `zeroFillSize`.
       zeroedEnd = min(segmentSize, (end / Self.zeroFillSize + 1) * Self.zeroFillSize)
       buffer.append(contentsOf: [UInt8](repeating: 0, count: zeroedEnd - end))
     }
@@ -158,7 +157,8 @@ public final class LogWriter {
     do {
       try tail.write(buffer, at: position)
     } catch  where error.reason == .full && hasZeroPadding {
-      // Retry without the padding: the records may have fit, and recovery must not replay a write reported as failed.
+      // Retry without the padding. If the records alone fit on the disk, the append must succeed, or recovery would
+      // replay records whose write was reported as failed.
       try tail.write(Array(buffer.prefix(end - position)), at: position)
     }
     byteCount += end - position

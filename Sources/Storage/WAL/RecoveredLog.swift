@@ -3,16 +3,16 @@ import Platform
 
 /// A log that has been read and locked. Its files are unchanged until ``resume()``.
 public struct RecoveredLog {
-  /// Where ``resume()`` keeps a copy of the end of the log before it cuts off a torn batch; nil if there is none.
+  /// The path at which ``resume()`` backs up a torn batch, one that a crash left incomplete; nil if there is none.
   public let brokenCopy: String?
   private let writer: LogWriter
-  private let tail: any DiskFile
+  private let tail: any DiskFile  // The last segment.
   /// The position of the last batch in the tail, up to its last complete record.
   private let lastBatch: Range<Int>
 
   /// Reads the records of a log. Throws for any damage other than a torn tail.
   /// - Parameters:
-  ///   - index: the last entry that the caller doesn't need. Older segments are skipped.
+  ///   - index: the caller needs the entries after this index. Reading starts in the segment that contains it.
   ///   - each: called for each record in order, including some before `index`.
   public static func read(
     _ folder: String, on disk: any Disk, from index: UInt64, segmentSize: Int = LogWriter.segmentSize,
@@ -22,7 +22,7 @@ public struct RecoveredLog {
     let first = try startingSegmentIndex(for: index, in: segments, folder)
     var state: LogRecord?
     var metadata: LogRecord?
-    var chain: CRC32C?
+    var chain: CRC32C?  // The running checksum, which continues from one segment to the next.
     for (number, segment) in segments.enumerated() where number >= first {
       let path = "\(folder)/\(segment.fileName)"
       let isTail = number == segments.count - 1

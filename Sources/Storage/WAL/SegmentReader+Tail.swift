@@ -12,8 +12,8 @@ import Platform
 ///     …frame [batch ##x#] [batch ####] 000000        damage: a batch follows, so this one had been synced
 ///     …frame [batch ##x#] 00000000000000000000       damage: no sector of it is missing
 ///
-/// Our batches begin with a checksum record, which shows where the next one begins. For etcd's batches, which don't,
-/// the rule is etcd's own: a record with a sector of zeros is torn.
+/// etch begins each batch with a checksum record, so a later batch can be recognized. etcd doesn't mark its batches, so
+/// only etcd's own rule applies to them: a record with a sector of zeros is torn.
 extension SegmentReader {
   static let sectorSize = 512
   private static let blockSize = 8 * sectorSize
@@ -33,6 +33,7 @@ extension SegmentReader {
     let sectorEnd = min(size, (offset / Self.sectorSize + 1) * Self.sectorSize)
     let sector = try bytes(offset..<sectorEnd)
     guard case .damage(let problem) = step else {
+      // The length field is zero. If its sector was never written, the rest of the sector must be zero too.
       guard sector.allSatisfy({ $0 == 0 }) else {
         return .damage("the record's length field is zero, but more data follows")
       }
@@ -49,7 +50,7 @@ extension SegmentReader {
       }
     }
     let end = offset + Frame.lengthSize + length + padding
-    if end > size { return .torn }
+    if end > size { return .torn }  // The file ends within the record.
     return try hasZeroSector(offset + Frame.lengthSize..<end) ? .torn : .damage(problem)
   }
 
@@ -67,7 +68,7 @@ extension SegmentReader {
   private enum Remainder { case onlyZeros, nonZeroBytes, laterBatch }
 
   /// Searches everything after the current offset for non-zero bytes and for the beginning of a batch: a checksum
-  /// record followed by a record that continues it.
+  /// record followed by a record that is valid when verified against that checksum.
   private mutating func scanRemainder() throws(DiskError) -> Remainder {
     var remainder = Remainder.onlyZeros
     var position = offset
@@ -75,7 +76,7 @@ extension SegmentReader {
       let field = try lengthField(at: position)
       if field == 0 {
         position += Frame.lengthSize
-        if position % Self.sectorSize == 0 {
+        if position % Self.sectorSize == 0 {  // Jump over a hole in the file.
           guard let written = try file.nextWritten(from: position) else { break }
           position = max(position, written & ~7)  // Frames are 8-byte aligned.
           // Also skip whole blocks of zeros, because the unused space of a copied segment is not a hole.
@@ -101,7 +102,7 @@ extension SegmentReader {
   }
 
   private mutating func beginsBatch(at position: Int, _ field: UInt64) throws(DiskError) -> Bool {
-    let checksumRecordLengths = 4...9
+    let checksumRecordLengths = 4...9  // Two tags, the kind, and the checksum as a varint.
     guard let (length, _) = Frame.decodeLength(field), checksumRecordLengths.contains(length) else { return false }
     let record = try bytes(position + Frame.lengthSize..<position + Frame.lengthSize + length)
     guard let stored = record.withUnsafeBytes({ StoredRecord($0) }), stored.kind == LogRecord.Kind.checksum.rawValue

@@ -21,7 +21,7 @@ struct SegmentReader {
   /// Offset of the last checksum record, and so of the current batch.
   private(set) var batchOffset: Int
   private(set) var chain: CRC32C  // The running checksum of all payloads.
-  /// Whether there is a previous checksum that the next must continue.
+  /// Whether `chain` is known, so that the next checksum record must match it. If not, that record is trusted.
   private var isChained: Bool
 
   /// The part of the file that was read last.

@@ -34,7 +34,7 @@ extension ArraySlice<UInt8> {
       return nil
     }
     let information = head & 0b11111
-    guard information < 28 else { return nil }
+    guard information < 28 else { return nil }  // Higher values are reserved, or mean an indefinite length.
     let size = information < 24 ? 0 : 1 << Int(information - 24)
     guard count >= size else { return nil }
     let argument = size == 0 ? UInt64(information) : prefix(size).reduce(0) { $0 << 8 | UInt64($1) }
@@ -47,7 +47,7 @@ extension ArraySlice<UInt8> {
       defer { self = dropFirst(Int(argument)) }
       return .text(prefix(Int(argument)))
     case .list, .map:
-      guard argument <= count else { return nil }
+      guard argument <= count else { return nil }  // Each element takes at least one byte.
       var items: [Document] = []
       var members: [Document.Member] = []
       for _ in 0..<argument {
@@ -65,7 +65,7 @@ extension ArraySlice<UInt8> {
       guard argument == 22, case .text(let bytes)? = popItem(depth: depth + 1)?.content else { return nil }
       return .text(Data(bytes).base64EncodedString().utf8)
     case .simple:
-      guard size == 0 else { return Self.real(argument, size) }
+      guard size == 0 else { return Self.real(argument, size) }  // The argument holds a floating-point number.
       let simpleValues: [UInt64: Document] = [20: .plain("false"), 21: .plain("true"), 22: .null]
       return simpleValues[argument]
     }
@@ -113,6 +113,7 @@ extension [UInt8] {
     }
   }
 
+  /// Appends an item's first byte and its argument. The argument takes `size` bytes, or by default as few as possible.
   private mutating func append(_ type: MajorType, _ argument: UInt64, size: Int? = nil) {
     if argument < 24, size == nil { return append(type.rawValue << 5 | UInt8(argument)) }
     var smallestSize = 1

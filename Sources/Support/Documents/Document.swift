@@ -110,7 +110,7 @@ package struct Document: Sendable {
     }
   }
 
-  /// A member whose name occurs earlier in the same map, at any depth.
+  /// The first member that repeats a name in its map; nil if there is none. Nested maps are searched too.
   package var repeatedMember: Member? {
     var seen: Set<[UInt8]> = []
     for member in members ?? [] {

@@ -25,6 +25,7 @@ extension Document.Flaw {
     let lines = String(decoding: text, as: UTF8.self).split(
       omittingEmptySubsequences: false, whereSeparator: \.isNewline)
     func line(_ place: Document.Place) -> Substring { lines.dropFirst(place.line - 1).first ?? "" }
+    /// The error for a line that begins like `key:value`; nil for any other line.
     func missingSpace(_ place: Document.Place) -> Self? {
       let word = line(place).trimmingWhitespace().prefix { !$0.isWhitespace }
       let hasInnerColon = word.dropLast().contains(":") && !word.hasSuffix(":")
@@ -41,7 +42,7 @@ extension Document.Flaw {
     let textAfterError = lines.dropFirst(place.line - 1).joined().unicodeScalars.dropFirst(place.column - 1)
     let isIndentedWithTab = line(place).prefix(while: \.isWhitespace).contains("\t")
     switch problem {
-    case _ where isIndentedWithTab && !context.contains("flow"):
+    case _ where isIndentedWithTab && !context.contains("flow"):  // Tabs are allowed within `[…]` and `{…}`.
       self.init("the line is indented with a tab; use spaces", at: Document.Place(line: place.line, column: 1))
     case "found unexpected end of stream": self.init("the quote is never closed", at: contextStart)
     case "found unknown escape character":

@@ -9,7 +9,7 @@ extension Document {
     do {
       return try YAMLReader.documents(in: bytes, valueLimit: valueLimit)
     } catch {
-      // Retry as JSON if that stays within the limit, because libyaml rejects some valid JSON, such as surrogate pairs.
+      // Retry as JSON, because libyaml rejects some valid JSON, such as surrogate pairs. The same limits apply.
       var nesting = JSONNesting()
       nesting.add(bytes[...])
       if error == .tooManyValues || nesting.valueCount > valueLimit { throw error }

@@ -16,12 +16,13 @@ struct YAMLScalar {
     return !hasLineBreak && length <= 128
   }
 
-  /// A scalar that may be read as any type, such as `8080`. In contrast, `init(text:)` must read back as a string.
+  /// Creates a scalar that a parser may read as any type. For example, `8080` stays unquoted and is read as a number.
   init(word: UnsafeBufferPointer<UInt8>) {
     bytes = word
     chooseStyle(isText: false)
   }
 
+  /// Creates a scalar that a parser must read as a string.
   init(text: UnsafeBufferPointer<UInt8>) {
     bytes = text
     chooseStyle(isText: true)
@@ -43,11 +44,12 @@ struct YAMLScalar {
       if !scalar.isYAMLPrintable { needsEscapes = true }
       if scalar.isYAMLBreak {
         hasLineBreak = true
-        // Escape trailing spaces and line breaks other than LF, which editors and YAML parsers treat inconsistently.
+        // Escape a space before a break, and in strings any break but LF. Editors and parsers disagree on both.
         if previous == " " || (isText && scalar != "\n") { needsEscapes = true }
       }
       if !isText, previous.isYAMLBreak, scalar == " " { needsEscapes = true }  // Single quotes would lose the space.
-      if (previous == ":" && scalar == " ") || (previous == " " && scalar == "#") { style = .singleQuoted }
+      let looksLikeKeyOrComment = (previous == ":" && scalar == " ") || (previous == " " && scalar == "#")
+      if looksLikeKeyOrComment { style = .singleQuoted }
       previous = scalar
     }
     if hasLineBreak { style = isText ? .literal : .singleQuoted }
@@ -60,6 +62,7 @@ struct YAMLScalar {
     if needsEscapes { style = .doubleQuoted }
   }
 
+  /// Whether the scalar begins or ends with a space or with YAML syntax, so that it needs quotes.
   private var hasIndicatorAtEdge: Bool {
     guard let first = bytes.first else { return false }
     if bytes.last == UInt8(ascii: " ") || bytes.last == UInt8(ascii: ":") { return true }

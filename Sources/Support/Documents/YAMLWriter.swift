@@ -35,7 +35,7 @@ private struct YAMLWriter: ~Copyable {
     case .text(let bytes): bytes.withUnsafeBufferPointer { write(YAMLScalar(text: $0), after: prefix, indent: indent) }
     case .list(let items):
       if items.isEmpty { output.append(prefix == .nothing ? "[]" : " []") }
-      let indent = prefix == .indicator ? indent + 2 : indent  // A list is not indented below its key.
+      let indent = prefix == .indicator ? indent + 2 : indent  // Indent after an indicator, but not below a key.
       for index in items.indices {
         startEntry(index, after: prefix, indent: indent)
         put("-")

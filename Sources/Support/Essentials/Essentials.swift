@@ -1,4 +1,4 @@
-// The part of Foundation with `Data`, dates and JSON. Loading all of Foundation takes longer than a short command.
+// Exports only the core of Foundation where possible. Loading all of it takes longer than running a short command.
 #if canImport(FoundationEssentials)
   @_exported import FoundationEssentials
 #else

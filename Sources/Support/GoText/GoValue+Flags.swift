@@ -7,7 +7,7 @@ extension GoValue {
     while let word = rest.popFirst() {
       guard word.hasPrefix("-") else { continue }
       let flag = word.drop { $0 == "-" }
-      if let separator = flag.firstIndex(where: { $0 == "=" || $0 == " " }) {
+      if let separator = flag.firstIndex(where: { $0 == "=" || $0 == " " }) {  // `--flag value` may be a single word.
         flags[String(flag[..<separator])] = String(flag[separator...].dropFirst())
       } else if let next = rest.first, !next.hasPrefix("-") {
         flags[String(flag)] = rest.removeFirst()

@@ -103,7 +103,7 @@ public enum GoValue {
   private static func nanoseconds(in unit: Substring) -> Int64? {
     switch unit {
     case "ns": 1
-    case "us", "µs", "μs": 1000
+    case "us", "µs", "μs": 1000  // The micro sign and the Greek letter mu.
     case "ms": 1_000_000
     case "s": 1_000_000_000
     case "m": 60_000_000_000

@@ -1,4 +1,4 @@
-/// A parsed JSON value. Strings and numbers keep their text, because its meaning depends on the field.
+/// A parsed JSON value. Strings and numbers keep their source text, because how to decode it depends on the field.
 package indirect enum JSONValue {
   /// A member of an object. Escape sequences in the name are not decoded.
   package typealias Member = (name: ArraySlice<UInt8>, value: JSONValue)

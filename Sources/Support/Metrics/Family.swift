@@ -5,8 +5,8 @@ public enum MetricKind: String, Sendable {
   case counter, gauge, histogram
 }
 
-/// Metrics with the same name and different label values. Each is created when first used, under a lock, so frequent
-/// users should keep a reference.
+/// Metrics with the same name and different label values. Each is created on first use. A lookup takes a lock, so code
+/// that updates a metric often should keep a reference to it.
 public final class MetricFamily<Metric: Sendable>: Sendable {
   /// The names of the labels, in the order of their values.
   public let labels: [String]

@@ -11,8 +11,8 @@ import Synchronization
 public final class Histogram: Sendable {
   /// Ascending upper bounds, each inclusive.
   public let bounds: [Double]
-  private let slots: [Counter]
-  private let sumBits = Atomic<UInt64>(0)
+  private let slots: [Counter]  // One for each bound, and one for the values above all bounds.
+  private let sumBits = Atomic<UInt64>(0)  // The bit pattern of `sum`.
 
   public init(bounds: [Double]) {
     precondition(zip(bounds, bounds.dropFirst()).allSatisfy { $0 < $1 }, "bounds must ascend")

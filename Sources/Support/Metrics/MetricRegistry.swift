@@ -1,7 +1,6 @@
 import Synchronization
 
-/// The metrics of a node, by name. Metrics are updated without a lock; the registry only creates them and writes them
-/// out.
+/// The metrics of a node, by name. The registry only creates metrics and writes them out; updating one takes no lock.
 public final class MetricRegistry: Sendable {
   private struct Entry: Sendable {
     var help: String
@@ -61,8 +60,7 @@ public final class MetricRegistry: Sendable {
     computedSamples(kind, name, help) { [Sample(value())] }
   }
 
-  /// Registers numbers with labels that are computed when the metrics are read. If there are none, the metric is
-  /// omitted.
+  /// Registers labelled numbers that are computed when the metrics are read. Without samples, the metric is omitted.
   public func computedSamples(
     _ kind: MetricKind, _ name: String, _ help: String, _ samples: @escaping @Sendable () -> [Sample]
   ) {

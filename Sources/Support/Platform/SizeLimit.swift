@@ -11,7 +11,7 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
   /// For parsed text such as an import file. It can be as large as a database, so the limit depends on the memory.
   public static let document = {
     let totalMiB = usableMemory >> 20
-    // Reserve memory for the program itself, mainly for thread stacks, but always allow at least 1/16 of the total.
+    // Reserve memory for the program itself, mainly for thread stacks, but leave the input at least 1/16 of the total.
     let reservedMiB = max(totalMiB / 4, 96)
     return SizeLimit(mebibytes: max(totalMiB - reservedMiB, totalMiB / 16))
   }()

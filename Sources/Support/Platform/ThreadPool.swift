@@ -31,7 +31,7 @@ public final class ThreadPool: Sendable {
     }
   }
 
-  /// Starts a single thread now, for work that is submitted later, when a failure to start one could not be handled.
+  /// Creates a pool of one thread. Use it for later work that couldn't handle a failure to start a thread.
   public static func reserveThread() throws(ResourceShortage) -> ThreadPool { try ThreadPool(threadCount: 1) }
 
   deinit {

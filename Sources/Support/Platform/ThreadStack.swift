@@ -19,13 +19,14 @@ public enum ThreadStack {
     return size >= largeSize
   }()
 
-  /// Runs code with a large stack, from a library's thread. If no thread can be started, it runs the code in place.
+  /// Runs code with a large stack, on a new thread if the default stack is small. If that thread can't be started, the
+  /// code runs on the current thread.
   public static func withLargeStack<Value>(_ body: () -> Value) -> Value {
     if isDefaultLarge { return body() }
     do { return try runOnNewThread(body) } catch { return body() }
   }
 
-  /// The threads that run all tasks. No lock is needed, because this is set once, before any task is sent to them.
+  /// The threads that run all Swift tasks. No lock is needed, because this is set once, before they get any task.
   private nonisolated(unsafe) static var taskThreads: ThreadPool?
 
   /// Runs all tasks on threads with a large stack. Call this once, before the first task leaves the main thread.

@@ -1,7 +1,8 @@
 /// Tests lines against a ``RegexProgram`` in linear time. It caches state transitions in a table (a lazy DFA), so that
 /// most characters take one lookup.
 ///
-/// Swift's `Regex` decides which characters match each atom, so both engines agree on classes and case folding.
+/// An atom is a part of the pattern that matches one character. Swift's `Regex` decides which characters match each
+/// atom, so this automaton agrees with `Regex` on character classes and case folding.
 package final class RegexAutomaton {
   private struct State: Hashable {
     var active: [Int] = []  // The program's steps that partial matches have reached.
@@ -18,7 +19,7 @@ package final class RegexAutomaton {
   private static let lineEnd = 0x0a
 
   private let program: RegexProgram
-  private let reversed: RegexProgram
+  private let reversed: RegexProgram  // Matches from right to left, for `longestMatches(in:)`.
   private let atoms: [Regex<AnyRegexOutput>]
   private let wordCharacter = /\w/
   private var classes = [CharacterClass?](repeating: nil, count: 0x80)  // By column. ASCII is classified lazily.
@@ -26,7 +27,7 @@ package final class RegexAutomaton {
   private lazy var invalidByteColumn = column(of: "\u{fffd}")
   private var states = [State(), State(), State()]  // By number, starting with the three special states.
   private var stateNumbers: [State: Int] = [:]
-  /// The number of the next state, at `state * width + column`.
+  /// The number of the next state, at `state * width + column`; `uncached` if that move hasn't been cached.
   private var table = [UInt16](repeating: 0, count: 3 * width)
   /// Marks the ASCII pairs `ab` for which `ab` and `b` lead from the start state to the same state, so that `a` can be
   /// skipped. Most pairs qualify. Unlike transitions, these lookups are independent, so the CPU can overlap them.
@@ -55,6 +56,7 @@ package final class RegexAutomaton {
       // Take the slow path up to the next two adjacent ASCII bytes, where there is always a character boundary.
       var end = start + 1
       while end < line.count, line[end - 1] | line[end] >= 0x80 { end += 1 }
+      // In UTF-8, a multibyte sequence is a lead byte (0xc0 or above) followed by continuation bytes.
       let hasMultibyteSequence = (start + 1..<end).contains { line[$0 - 1] >= 0xc0 && UTF8.isContinuation(line[$0]) }
       if !hasMultibyteSequence {
         // Each byte is either ASCII or invalid UTF-8, as in binary data, so no decoding is needed.
@@ -90,13 +92,14 @@ package final class RegexAutomaton {
         let reached = next(from: state, at: position)
         if reached <= Self.matched { break }  // Either `uncached` or `matched`.
         state = reached
-        // If no earlier byte affects the state, record whether this pair is skippable, and skip all known ones.
+        // If this byte leads to the same state from the start state, the earlier bytes no longer matter. Then record
+        // whether this pair is skippable, and skip ahead over all pairs that are known to be skippable.
         if state == next(from: Self.lineStart, at: position) {
           let stateIfSkipped = next(from: Self.lineStart, at: position + 1)
           if stateIfSkipped > Self.matched, stateIfSkipped == next(from: state, at: position + 1) {
             isSkippablePair[pair(at: position)] = true
           }
-          var end = position  // The first loop below is the second one, unrolled for speed.
+          var end = position  // For speed, check four pairs at a time, and then the rest singly.
           while end &+ 4 <= last, isSkippablePair[pair(at: end)], isSkippablePair[pair(at: end &+ 1)],
             isSkippablePair[pair(at: end &+ 2)], isSkippablePair[pair(at: end &+ 3)]
           { end &+= 4 }
@@ -137,7 +140,8 @@ package final class RegexAutomaton {
       return Self.matched
     }
     lastComputed.left = character.kind
-    // Once the cache is full, skip the lookup until no partial match remains, because it would cost more than it saves.
+    // When the cache is full, an uncached state stays uncached until no partial match remains. Looking up the state
+    // before then would cost more than it saves.
     if state == Self.uncached, !lastComputed.active.isEmpty { return Self.uncached }
     lastComputed.active.sort()
     if let known = stateNumbers[lastComputed] { return known }

@@ -18,12 +18,12 @@ final class RegexProgram {
     case fork(Int, Int)
   }
 
-  /// The distinct atoms, with their numbers.
+  /// The distinct atoms, with their numbers. An atom is a part of the pattern that matches one character.
   private(set) var atoms: [RegexTree.Atom: Int]
   private let isReversed: Bool
   private var steps = [Step.match]
   private var start = 0
-  /// Limits the program's size. `x{n}` is compiled to n copies of x, so nested repetitions grow exponentially.
+  /// How many more tree nodes may be compiled. `x{n}` becomes n copies of x, so nested repetitions grow exponentially.
   private var nodesLeft = 200_000
   /// Increases with each character, so that `lastVisited` never has to be cleared.
   private var generation = 0
@@ -101,7 +101,7 @@ final class RegexProgram {
     enqueue(start)
     for step in active { enqueue(step) }
     var processedCount = 0
-    var advanced = 0
+    var advanced = 0  // The number of steps that are active after the character.
     while processedCount < count {
       switch steps[queue[processedCount]] {
       case .match: return true
@@ -120,8 +120,8 @@ final class RegexProgram {
     return false
   }
 
-  /// The longest match at each position that has one. A reversed program finds them all in one pass: each path records
-  /// where its match ends, and of two paths that meet, the longer one continues.
+  /// The longest match at each position where a match begins. A reversed program finds them all in one pass from right
+  /// to left. Each path records where its match ends, and if two paths reach the same step, only the longer continues.
   func longestMatches(in line: [CharacterClass]) -> [Range<Int>] {
     precondition(isReversed)
     var matches: [Range<Int>] = []

@@ -10,7 +10,7 @@ package struct RegexTokens {
     while !rest.isEmpty {
       let piece = Self.firstPiece(of: rest)
       rest = rest[piece.endIndex...]
-      if depth == 0 { all.append("") }  // Inside brackets, pieces extend the current token instead.
+      if depth == 0 { all.append("") }  // Begin a new token. Inside brackets, pieces extend the current token instead.
       if piece == "[:punct:]" {
         // Add the characters that POSIX counts as punctuation but Unicode classifies as symbols.
         all[all.count - 1] += #"[[:punct:]$+<=>\^`|~]"#

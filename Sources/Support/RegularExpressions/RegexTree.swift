@@ -26,8 +26,8 @@ package indirect enum RegexTree {
     guard parser.rest.isEmpty else { throw Unsupported() }
   }
 
-  /// Returns literals for prefiltering: every match contains at least one of them. `[[]]` means that none is known.
-  ///
+  /// Returns literal texts of which every match contains at least one, so that a search can skip lines without them.
+  /// If no such text is known, the result is `[[]]`: just the empty text, which every line contains.
   /// - Parameter isUseful: whether a candidate set of literals is a good filter. The longest literals are tried first.
   package func requiredTexts(preferring isUseful: ([[UInt8]]) -> Bool) -> [[UInt8]] {
     switch self {
@@ -35,7 +35,8 @@ package indirect enum RegexTree {
     case .alternatives(let branches): return branches.flatMap { $0.requiredTexts(preferring: isUseful) }
     case .repetition(let body, let least, _): return least > 0 ? body.requiredTexts(preferring: isUseful) : [[]]
     case .sequence(let parts):
-      // Each run of adjacent literal bytes is a candidate set of one text: `ab.cd` yields ["ab"] and ["cd"].
+      // All parts must match, so the texts of any one part will do, and the best set is chosen. Each run of adjacent
+      // literal bytes is also a candidate set, with one text: `ab.cd` yields ["ab"] and ["cd"].
       let runs = parts.map(\.literalByte).split(separator: nil).map { run in [run.compactMap(\.self)] }
       func minLength(_ texts: [[UInt8]]) -> Int { texts.map(\.count).min() ?? 0 }
       let nestedCandidates = parts.map { $0.requiredTexts(preferring: isUseful) }
@@ -45,6 +46,7 @@ package indirect enum RegexTree {
     }
   }
 
+  /// The only byte that this node matches; nil if the node isn't a plain literal.
   private var literalByte: UInt8? {
     guard case .atom(let atom) = self, !atom.ignoresCase else { return nil }
     if atom.text == #"\."# { return UInt8(ascii: ".") }

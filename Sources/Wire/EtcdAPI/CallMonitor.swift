@@ -43,7 +43,7 @@ public final class CallMonitor: Sendable {
     for subscriber in subscribers.withLock({ $0.values }) { subscriber(call) }
   }
 
-  /// Adds a node to ``connections``, or replaces it after a restart.
+  /// Sets the function that lists a node's open connections for ``connections``. A restarted node sets it again.
   public func register(node: String, connections: @escaping @Sendable () -> [ClientConnection]) {
     connectionLists.withLock { $0[node] = connections }
   }

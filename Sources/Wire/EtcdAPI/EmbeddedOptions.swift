@@ -6,7 +6,7 @@ public struct EmbeddedOptions: Sendable {
   public var needsPort = false
   /// The path of a configuration file in etcd's format.
   public var configFile: String?
-  /// Whether a seed script must run before the nodes are reported as ready.
+  /// Whether a script must load the initial data (the seed) before the nodes are reported as ready.
   public var awaitsSeed = false
   /// Whether the session never writes. Other clients still may.
   public var isReadOnly = false

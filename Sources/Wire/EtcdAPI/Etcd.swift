@@ -5,7 +5,7 @@ import SwiftProtobuf
 /// Requests and responses are etcd's own messages. Every failure is an ``EtcdError`` with etcd's code and text.
 /// Cancelling the task stops the call, which then throws the code `cancelled`.
 public protocol Etcd: Sendable {
-  /// The addresses that maintenance calls accept, as the user wrote them. An embedded node has one, which isn't a URL.
+  /// The values that `at endpoint:` accepts, as the user wrote them. An embedded node has one, which isn't a URL.
   var endpoints: [String] { get }
 
   /// Makes a unary call.

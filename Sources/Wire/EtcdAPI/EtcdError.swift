@@ -18,7 +18,7 @@ public struct EtcdError: Error, Sendable, Equatable {
     case refused
     /// The host or a proxy can't be reached, or the connection broke.
     case network
-    /// The SSH tunnel is down or may not be used, so nothing is known about the server.
+    /// The SSH tunnel is down or must not be used, so nothing is known about the server.
     case tunnel
     /// The server has accepted the connection, but has sent nothing.
     case handshakeTimeout
@@ -34,7 +34,7 @@ public struct EtcdError: Error, Sendable, Equatable {
     case slowPage
     /// A plain HTTP response began to arrive, but was cut short or can't be read.
     case brokenPage
-    /// The server at an advertised address has not proved to be a member, or may not receive the client's credentials.
+    /// The server at an advertised address has not proved to be a member, or must not be sent the client's credentials.
     case unverified
     /// An advertised address leads to another cluster.
     indirect case otherCluster(id: UInt64)

@@ -32,7 +32,7 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
     self.scheme = scheme
     address = parts.rest
     text = "\(scheme.rawValue)://\(parts.rest)"
-    if scheme.isSocketFile, address.hasPrefix("/"), address.count > 1 {
+    if scheme.isSocketFile, address.hasPrefix("/"), address.count > 1 {  // A socket's absolute path.
       host = ""
       port = nil
       return
@@ -76,7 +76,7 @@ public struct EtcdURL: Sendable, Hashable, Comparable {
 
   // MARK: Parsing
 
-  /// Splits off the scheme, with the errors of Go's `url.Parse` for a missing one.
+  /// Splits off the scheme, which is empty if there is none. Throws the errors of Go's `url.Parse` for an invalid one.
   private static func split(_ text: String) throws(EtcdError) -> (scheme: String, rest: String) {
     let firstSegment = text.prefix { $0 != "/" && $0 != "?" && $0 != "#" }
     guard let colon = firstSegment.firstIndex(of: ":") else { return ("", text) }

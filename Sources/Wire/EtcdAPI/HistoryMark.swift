@@ -40,8 +40,8 @@ package struct HistoryMark: Sendable {
   }
 
   private var clusterID: UInt64 = 0
-  private var revision: Int64 = 0
-  private var lastPut: KeyValue?
+  private var revision: Int64 = 0  // The highest revision in any header so far.
+  private var lastPut: KeyValue?  // The last put that the watch has seen, or else the newest key of a sample.
   package private(set) var sample: Sample?
 
   package init() {}
@@ -66,14 +66,14 @@ package struct HistoryMark: Sendable {
     lastPut = lastPut ?? sample.newest
   }
 
-  /// Whether the header suggests lost history: another cluster ID, or a lower revision (or just a lagging member).
+  /// Whether the header has another cluster ID or a lower revision. The latter may also come from a lagging member.
   package func suggestsLostHistory(in header: ResponseHeader) -> Bool {
     guard clusterID != 0, header.clusterID != 0 else { return false }
     return header.clusterID != clusterID || header.revision < revision
   }
 
-  /// Finds out whether the cluster still has this history. The reads are linearizable, so a member that lags catches
-  /// up before it answers.
+  /// Finds out whether the cluster still has the recorded history. The reads are linearizable, so a member that lags
+  /// catches up before it answers.
   ///
   /// - Parameters:
   ///   - key: any key that the user may read.
@@ -93,7 +93,7 @@ package struct HistoryMark: Sendable {
       return (header, .lowerRevision(from: revision, to: header.revision))
     }
     if header.clusterID == 0 { return (header, nil) }  // kine or a proxy, whose revisions are unreliable.
-    // Within one history, a key can't become older than a put that the watch has seen.
+    // Within one history, a key's mod revision never decreases, so it can't be below that of the recorded put.
     if let lastPut, current.kvs.contains(where: { $0.modRevision < lastPut.modRevision }) {
       return (header, .otherContents(at: lastPut.modRevision))
     }

@@ -8,14 +8,14 @@ public protocol Lab: Sendable {
   var quorum: LabQuorum { get }
   /// All members, running or not, sorted by name.
   var members: [LabMember] { get }
-  /// The current faults of the network and the disks, as requested.
+  /// The current faults of the network and the disks, each as the action that causes it.
   var faults: [LabAction] { get }
   /// The events so far, oldest first, as far back as they are kept.
   var timeline: [LabEvent] { get }
 
   /// Performs an action. Throws if it has no effect or is impossible.
   func perform(_ action: LabAction) async throws(EtcdError)
-  /// Sets the name of a member that was added but not started. etcd learns a member's name only from the member itself.
+  /// Names a member that was added but not started. Until a member starts and publishes its name, etcd has none for it.
   func name(_ member: UInt64, _ name: String)
   /// Sets the observer of future events, except commits, which are too frequent. Events arrive in order, on any thread.
   /// The observer must not block or call the lab.

@@ -75,8 +75,8 @@ public struct Leaders {
   private var lastResponse = RangeResponse()
   /// Watches the current leader's key.
   private var watch: WatchStream?
-  private var pending: [RangeResponse] = []
-  private var lastLeader: [KeyValue] = []
+  private var pending: [RangeResponse] = []  // Changes that the watch has received, and that are still to be returned.
+  private var lastLeader: [KeyValue] = []  // The leader's key in the element that `next()` returned last.
 
   fileprivate init(etcd: any Etcd, name: Data) { (self.etcd, self.name) = (etcd, name) }
 

@@ -72,10 +72,10 @@ public struct LockRecipe: Sendable {
       })
     let existing = response.succeeded ? nil : response.responses[0].responseRange.kvs[0]
     let createRevision = existing?.createRevision ?? response.header.revision
-    let leader = response.responses[1].responseRange.kvs.first
+    let oldest = response.responses[1].responseRange.kvs.first
     return QueueEntry(
       key: key, lease: lease, createRevision: createRevision, value: existing?.value ?? value,
-      isFirst: leader == nil || leader?.createRevision == createRevision, header: response.header)
+      isFirst: oldest == nil || oldest?.createRevision == createRevision, header: response.header)
   }
 
   /// Returns `id`, or if it is 0, grants a 60-second lease that is never renewed.
@@ -83,7 +83,7 @@ public struct LockRecipe: Sendable {
     id != 0 ? id : try await etcd.leaseGrant(.with { $0.ttl = 60 }).id
   }
 
-  /// Waits until all older keys are gone. Waiting only for the newest of them wakes one client at a time.
+  /// Waits until all older keys are gone. It watches only the newest of them, so that a deletion wakes only one client.
   func waitForTurn(in name: Data, createdAt createRevision: Int64, until deadline: ContinuousClock.Instant? = nil)
     async throws(EtcdError)
   {
@@ -102,7 +102,7 @@ public struct LockRecipe: Sendable {
     }
   }
 
-  /// Waits until a key is deleted or the deadline passes. The caller rereads it, as a proxy can drop a watch.
+  /// Waits until a key is deleted or the deadline passes. Read the key again in both cases: a proxy can drop a watch.
   private func waitForDeletion(
     of key: Data, from revision: Int64, until deadline: ContinuousClock.Instant
   ) async throws(EtcdError) {

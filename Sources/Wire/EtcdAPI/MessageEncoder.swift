@@ -3,8 +3,8 @@ import SwiftProtobuf
 
 /// A faster `serializedBytes()` for this module's messages. It makes one pass, and encodes small messages on the stack.
 ///
-/// SwiftProtobuf measures a nested message again at every level, in code that the compiler can't specialise for messages
-/// of another module. This encoder supports only the field types that etcd uses: no maps, zigzag or fixed-width numbers.
+/// SwiftProtobuf measures a nested message again at every level, in code that can't be specialised for another module's
+/// messages. This encoder supports only the field types that etcd uses: no maps, zigzag or fixed-width numbers.
 public struct MessageEncoder: ~Copyable {
   private var writer: FieldWriter
 
@@ -125,8 +125,8 @@ private struct FieldWriter {
 
   mutating func writeTag(_ number: Int, _ type: WireType) { write(varint: UInt64(number) << 3 | type.rawValue) }
 
-  /// Begins a field whose length isn't known yet, and leaves one byte for it.
-  /// - Returns: the offset of its content.
+  /// Begins a field whose length isn't known yet, and reserves one byte for the length.
+  /// - Returns: the offset of the field's content.
   mutating func beginNested(_ number: Int) -> Int {
     writeTag(number, .lengthDelimited)
     write(varint: 0)
@@ -138,7 +138,7 @@ private struct FieldWriter {
     let length = count - contentOffset
     if length >= 0x80 {
       let significantBits = length.bitWidth - length.leadingZeroBitCount
-      let extra = (significantBits - 1) / 7  // A varint holds seven bits per byte.
+      let extra = (significantBits - 1) / 7  // The bytes needed beyond the first. A varint holds seven bits per byte.
       reserve(extra)
       (start + contentOffset + extra).copyMemory(from: start + contentOffset, byteCount: length)
       count += extra

@@ -55,7 +55,7 @@ public struct MessageSchema: Sendable {
 }
 
 extension MessageSchema.Field {
-  /// All values that a message has for this field, in their order.
+  /// All values that a message has for this field, in their order. Packed lists of numbers are expanded.
   package func values(in message: ProtobufFields) -> [ProtobufFields.Value] {
     let values = message.fields.compactMap { $0.number == number ? $0.value : nil }
     switch kind {
@@ -64,6 +64,7 @@ extension MessageSchema.Field {
     }
   }
 
+  /// Parses the words of a line `NUMBER NAME KIND [repeated]`.
   fileprivate init(_ words: [String]) {
     let name = words[1]
     let kind: MessageSchema.Kind =

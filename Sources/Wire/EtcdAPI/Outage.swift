@@ -12,7 +12,7 @@ package final class Outage: Sendable {
   private let state = Mutex(State())
   private let report: @Sendable (EtcdError?) -> Void
 
-  /// - Parameter report: called on any thread, with the latest failure, and with nil when the outage has ended.
+  /// - Parameter report: called on any thread: first with the latest failure, and with nil when the outage has ended.
   package init(report: @escaping @Sendable (EtcdError?) -> Void) { self.report = report }
 
   /// The latest failure, if the outage has been reported.
@@ -41,7 +41,7 @@ package final class Outage: Sendable {
   private func reportUnlessEnded() {
     // Report while holding the lock, so that `end` can't report the recovery before the outage.
     state.withLock { state in
-      if Task.isCancelled { return }
+      if Task.isCancelled { return }  // This runs in the timer's task, which `end` cancels.
       state.isReported = true
       report(state.reason)
     }

@@ -19,8 +19,8 @@ extension RPC where Request: Message, Response: Message {
   }
 }
 
-/// Everything that client, server, gateway and metrics need to know of each RPC. The gateway's paths are those of etcd's
-/// rpc.proto, v3lock.proto and v3election.proto.
+/// Everything that client, server, gateway and metrics need to know of each RPC. The gateway's paths are those of
+/// etcd's rpc.proto, v3lock.proto and v3election.proto.
 public enum RPCs {
   // MARK: KV
   public static let range = RPC<RangeRequest, RangeResponse>("etcdserverpb.KV/Range", .reads, at: "/kv/range")

@@ -9,7 +9,7 @@
 /// A `repeatable` call is also retried after the code `unavailable`, which includes a broken connection.
 ///
 /// A retry goes to the next endpoint, up to 100 times and within the call's time limit. Unlike etcd's client, etch
-/// doesn't repeat a write after REFUSED_STREAM: HAProxy sends that for calls that it has forwarded, too.
+/// doesn't repeat a write after REFUSED_STREAM, because HAProxy sends that code even for calls that it has forwarded.
 public enum RetryPolicy: Sendable {
   case repeatable
   case writeOnce

@@ -28,7 +28,7 @@ public struct SuggestedCommand: Sendable, Hashable {
     return command
   }
 
-  /// The command for a user who becomes root through sudo.
+  /// The command with `sudo` in front, if it must be run by root.
   public var withSudo: SuggestedCommand {
     var command = self
     if needsRoot { command.text = "sudo \(text)" }
@@ -94,7 +94,7 @@ extension SuggestedCommand {
     return label.rawValue + text
   }
 
-  /// The command with its own `--endpoints`, for a program that adds the other connection flags.
+  /// ``text``, followed by `--endpoints` if ``endpoints`` is set. The caller adds the other connection flags.
   public var textWithEndpoints: String {
     if endpoints.isEmpty { return text }
     let command: SuggestedCommand = "\(self) --endpoints \(endpoints.joined(separator: ","))"

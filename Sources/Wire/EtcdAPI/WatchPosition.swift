@@ -2,6 +2,8 @@
 /// what to do with each response, without any I/O.
 ///
 /// For example, after events at revisions 8 and 9 and a progress notification at 12, the watch resumes from 13.
+///
+/// A progress request is either the caller's, or internal: made by the client only to advance this position.
 public struct WatchPosition: Sendable {
   public enum Outcome: Equatable, Sendable {
     case deliver(WatchResponse)
@@ -15,18 +17,18 @@ public struct WatchPosition: Sendable {
     case nothing
   }
 
-  /// The request to send now, with the start revision updated. It always asks for progress: the position of a watch
-  /// without events would otherwise fall behind the compacted revision.
+  /// The request that opens or resumes the watch, with the start revision updated. It always asks for progress
+  /// notifications: the position of a watch without events would otherwise fall behind the compacted revision.
   public private(set) var request: WatchCreateRequest
-  private let deliversProgress: Bool
+  private let deliversProgress: Bool  // Whether the caller asked for periodic progress notifications.
   public private(set) var isCreated = false
-  /// Whether progress was requested only to advance this position. The caller doesn't get those responses.
+  /// Whether the latest progress request was internal. The caller doesn't get the responses to internal requests.
   private var expectsInternalReply = false
   private var isCallerWaiting = false  // Whether the caller's own progress request is unanswered.
   /// The revision in the last response to an internal progress request; nil if events have arrived since.
   private var unconfirmedProgress: Int64?
-  /// The `unconfirmedProgress` of a lost stream. Events before it may not have arrived (see
-  /// ``beginInternalProgressRequest()``), so it is used only if the start revision has been compacted.
+  /// The `unconfirmedProgress` of a lost stream. Earlier events may not have arrived (see
+  /// ``beginInternalProgressRequest()``), so the watch resumes from here only if its start revision has been compacted.
   private var previousStreamProgress: Int64?
   /// The fragments of an incomplete response. The start revision changes only when it is complete: if some events of a
   /// revision were delivered and the rest lost, the rest couldn't be requested again.
@@ -46,7 +48,7 @@ public struct WatchPosition: Sendable {
     previousStreamProgress = unconfirmedProgress.take() ?? previousStreamProgress
   }
 
-  /// The first revision still to deliver, assuming that no earlier events follow the last progress response.
+  /// The first revision still to deliver, assuming that all events up to `unconfirmedProgress` have arrived.
   public var nextRevisionIfQuiet: Int64 { max(request.startRevision, (unconfirmedProgress ?? 0) + 1) }
 
   /// Restarts the watch after `revision`, once the cluster has been wiped or restored.
@@ -56,15 +58,15 @@ public struct WatchPosition: Sendable {
     previousStreamProgress = nil
   }
 
-  /// Call this before each internal progress request, more than 100 ms apart. The response advances the position only
-  /// at the next call, because etcd before 3.5.8 may send it ahead of earlier events.
+  /// Call this before each internal progress request. etcd before 3.5.8 may send the response ahead of earlier events,
+  /// so the response advances the position only at the next call, which must come more than 100 ms later.
   ///
   /// - Returns: whether to send the request. False while the caller's own progress request is unanswered, because the
   ///   two responses would be indistinguishable.
   public mutating func beginInternalProgressRequest() -> Bool {
     if let unconfirmedProgress { request.startRevision = max(request.startRevision, unconfirmedProgress + 1) }
     unconfirmedProgress = nil
-    // Skip only one round for the caller's request, because etcd may never answer it if the watch is behind.
+    // Give way to the caller's request only once, because etcd may never answer that request if the watch is behind.
     defer { isCallerWaiting = false }
     if !isCallerWaiting { expectsInternalReply = true }
     return expectsInternalReply
@@ -79,6 +81,7 @@ public struct WatchPosition: Sendable {
   public mutating func received(_ response: WatchResponse) -> Outcome {
     if response.canceled {
       if response.created { return .refused(response) }
+      // A compaction needn't end the watch if the lost stream had reported progress past all compacted events.
       guard let progress = previousStreamProgress.take() else { return .last(response) }
       let canResumeAfterCompaction = response.compactRevision > 0 && response.compactRevision <= progress + 1
       guard canResumeAfterCompaction else { return .last(response) }
@@ -86,7 +89,7 @@ public struct WatchPosition: Sendable {
       return .reopen
     }
     if response.created {
-      if request.startRevision == 0 { request.startRevision = response.header.revision + 1 }
+      if request.startRevision == 0 { request.startRevision = response.header.revision + 1 }  // 0 means "from now".
       defer { isCreated = true }
       return isCreated ? .nothing : .deliver(response)
     }

@@ -59,10 +59,10 @@ package enum WatchReport: Sendable, Equatable {
 package protocol RemoteWatch: Sendable {
   /// The first revision whose events may not have been returned yet.
   var nextRevision: Int64 { get }
-  /// Events up to this revision arrived late: they happened before the watch was opened, or while it was
+  /// The last revision whose events arrived late, because they happened before the watch was opened, or while it was
   /// disconnected or suspended.
   var lastBacklogRevision: Int64 { get }
-  /// Whether the server answers progress requests. etcd's gRPC proxy doesn't, so ``catchUp()`` just waits briefly.
+  /// Whether the server answers progress requests. etcd's gRPC proxy doesn't, and ``catchUp()`` then waits briefly.
   var confirmsProgress: Bool { get }
 
   /// Waits until the watch has returned the events of all writes so far. Another task must be reading them.
@@ -72,7 +72,8 @@ package protocol RemoteWatch: Sendable {
 }
 
 extension WatchResponse {
-  /// Creates the response that tells the reader that the watch restarts at `header` after a wipe or a restore.
+  /// Creates the response that tells the reader that the watch restarts at `header` after a wipe or a restore. etcd has
+  /// no field for this, so the response is marked by `created` together with a special `cancelReason`.
   package init(startingNewHistory header: ResponseHeader) {
     self.init()
     self.header = header

@@ -13,7 +13,7 @@ public struct HostResolver: Resolver, Sendable {
     let description: String
   }
 
-  private static let waiters = Mutex<[String: [EventLoopPromise<[SocketAddress]>]]>([:])
+  private static let waiters = Mutex<[String: [EventLoopPromise<[SocketAddress]>]]>([:])  // By host being looked up.
 
   /// The host's addresses, in the system's order of preference and with port 0.
   public let addresses: EventLoopFuture<[SocketAddress]>

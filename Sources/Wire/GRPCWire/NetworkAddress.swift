@@ -26,7 +26,8 @@ public enum NetworkAddress: Sendable, Hashable {
     return nil
   }
 
-  /// Whether a host is given as an IP address. TLS then looks for that address in the certificate instead of a name.
+  /// Whether a host looks like an IP address: it has a colon, or only digits and dots. TLS then looks for that address
+  /// in the certificate instead of a name.
   public static func isIP(_ host: String) -> Bool {
     host.contains(":") || host.utf8.allSatisfy { (0x30...0x39).contains($0) || $0 == UInt8(ascii: ".") }
   }
@@ -54,7 +55,7 @@ public enum NetworkAddress: Sendable, Hashable {
     #else
       let idleTime = TCP_KEEPIDLE
     #endif
-    // Ignore failures, which only delay the detection of a dead connection.
+    // Probe after 30 idle seconds, three times, ten seconds apart. Ignore failures, which only delay the detection.
     _ = channel.setOption(.socketOption(.so_keepalive), value: 1)
     for (option, value) in [(idleTime, 30), (TCP_KEEPINTVL, 10), (TCP_KEEPCNT, 3)] as [(CInt, SocketOptionValue)] {
       _ = channel.setOption(.tcpOption(.init(rawValue: option)), value: value)

@@ -11,7 +11,7 @@ import Synchronization
 /// doesn't delay a revocation.
 public final class ReloadingTLS: Sendable {
   private let settings: TLSSettings
-  private let material: Reloading<TLSMaterial>
+  private let material: Reloading<TLSMaterial>  // The server's own certificates and keys.
   /// The trusted CAs; nil if no certificate is verified.
   private let authorities: Reloading<TrustedCAs>?
   private let revocations: Reloading<RevocationList?>

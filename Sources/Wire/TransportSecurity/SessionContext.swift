@@ -2,7 +2,7 @@ import Essentials
 import NIOSSL
 import Synchronization
 
-/// A server's TLS context, for as long as the sessions that began with it may be resumed.
+/// A server's TLS context, with what is needed to decide whether clients may still resume the sessions that it began.
 ///
 /// BoringSSL doesn't verify a client that resumes a session, but a session ticket works only with the context that
 /// issued it. Replacing the context after a file changes or a certificate expires forces clients to be verified again.

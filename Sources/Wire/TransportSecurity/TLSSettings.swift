@@ -50,7 +50,7 @@ public struct TLSSettings: Sendable {
   /// The name of a flag about clients, such as `--client-crl-file` or `--peer-crl-file`.
   func clientFlag(_ name: String) -> String { (ports == .clients ? "--client-" : "--peer-") + name }
 
-  /// A flag that was set and has no effect without client certificates.
+  /// The name of the first flag that is set and works only with client certificates; nil if there is none.
   var flagRequiringClientCertificates: String? {
     if !allowedHostnames.isEmpty { return clientFlag("cert-allowed-hostname") }
     if !allowedCommonNames.isEmpty { return clientFlag("cert-allowed-cn") }

@@ -13,7 +13,7 @@ extension Examiner {
   private static let replayAttempts = 3
   private static let replayedRevisionsMin: Int64 = 20
   private static let replayedRevisionsMax: Int64 = 1000
-  private static let replayedBytesMax: Int64 = 8 << 20
+  private static let replayedBytesMax: Int64 = 8 << 20  // The search for a hot key replays about this much history.
   /// Above this write rate, it is worth looking for a hot key.
   private static let busyWritesPerSecond = 10.0
 
@@ -50,7 +50,7 @@ extension Examiner {
           try await hashes(of: voters, bytesMax: Self.scannedBytesMax)
         }
       }
-    } else if observation.voters?.count != 1 {
+    } else if observation.voters?.count != 1 {  // A cluster with a single voter has nothing to compare.
       window.omissions.append(Omission(.hashes, "only one voting member could be queried"))
     }
     let hasSpaceProblem = observation.isShortOfSpace || observation.uncompactedRevisions != nil

@@ -19,7 +19,7 @@ extension Examiner {
     var observation = await discover()
     traffic.cancel()
     silentURLs.cancel()
-    // Await the partial results only if a member is absent, because cancellation doesn't end a metrics request.
+    // Cancellation doesn't end a metrics request, so wait for the tasks' partial results only if a member is absent.
     if observation.absentMembers.isEmpty { return observation }
     observation.traffic = await traffic.value
     observation.silentURLs = await silentURLs.value
@@ -45,6 +45,7 @@ extension Examiner {
     var observation = observation
     for page in observation.witnesses { observation.traffic.record(page) }
     var urls = Set(observation.witnesses.map(\.url)).sorted()
+    // If no member has returned metrics yet, retry the members whose metrics request timed out.
     if urls.isEmpty { urls = observation.reached.filter { $0.metricsFailure?.isFrozenServer == true }.map(\.endpoint) }
     let end = ContinuousClock.now + Self.pollingTimeMax
     var failedPolls = 0
@@ -60,11 +61,12 @@ extension Examiner {
 }
 
 extension Observation {
-  var absentMembers: [Member] { members.filter { probe(of: $0) == nil } }
+  var absentMembers: [Member] { members.filter { probe(of: $0) == nil } }  // They haven't responded to this client.
 
+  /// True if it is still unknown whether an absent member is running, and further polling could tell.
   fileprivate var needsMoreTraffic: Bool {
     guard absentMembers.contains(where: { isHeardByPeers($0) == nil }) else { return false }
-    return witnesses.isEmpty || !witnesses.allSatisfy(traffic.hasListenedEnough)
+    return witnesses.isEmpty || witnesses.contains { !traffic.hasListenedEnough(to: $0) }
   }
 
   fileprivate func isFromMember(_ page: MetricsPage) -> Bool { members.contains { $0.id == page.memberID } }

@@ -80,7 +80,7 @@ extension Examiner {
     window.recordLeaders(from: finished.flatMap(\.statuses).filter { $0.header.clusterID == observation.clusterID })
   }
 
-  /// Omits the requests that would be rejected, because etcd counts and logs them.
+  /// The kinds of request to send to a member. Omits those that etcd would reject, because it counts and logs them.
   private static func requestKinds(for probe: Probe, in observation: Observation) -> [RequestKind] {
     var kinds: [RequestKind] = []
     switch observation.condition(of: probe) {
@@ -111,7 +111,7 @@ extension Examiner {
         worker.latencies.append(latency)
         worker.slowestResponse = max(latency, slowest)
       case .failure(let error):
-        // An abandoned request gives only a lower bound, so count it only if it waited long, and longer than the rest.
+        // An abandoned wait is only a lower bound, so record it only if it exceeds a second and the slowest response.
         let wasAbandoned = error.code == .deadlineExceeded || Task.isCancelled
         let waited = ContinuousClock.now - sentAt
         if wasAbandoned, waited > max(.seconds(1), slowest) { worker.latencies.append(waited) }

@@ -23,7 +23,8 @@ extension Examiner {
       request.id = id
       request.keys = mayBeLeaking || looksForLocks
       if let response = try? await etcd.call(RPCs.leaseTimeToLive, request, at: probe.endpoint) { return response }
-      // Retry for the TTL alone, which needs no read permission. The leak check can't use a response without keys.
+      // Listing keys needs read permission, so retry without them if only the lock check has asked for them. The leak
+      // check can't use a response without keys.
       guard looksForLocks, !mayBeLeaking else { return nil }
       request.keys = false
       return try? await etcd.call(RPCs.leaseTimeToLive, request, at: probe.endpoint)
@@ -59,7 +60,8 @@ extension Examiner {
     request.range = KeyRange(prefix: name + Data("/".utf8))
     request.limit = Self.lockKeysMax
     guard let current = try? await etcd.call(RPCs.range, request, at: endpoint) else { return nil }
-    // Skip keys with a value, which belong to election candidates or registered services rather than to a lock.
+    // Keep the keys that already existed at `revision`. Skip those with a value, which belong to election candidates or
+    // registered services rather than to a lock.
     let queue = current.kvs.filter { $0.createRevision <= revision && $0.value.isEmpty }
     request.revision = revision
     guard queue.count > 1, let earlier = try? await etcd.call(RPCs.range, request, at: endpoint),

@@ -37,7 +37,7 @@ extension Examiner {
     observation.addOtherMetrics(pages)
   }
 
-  /// A load balancer sends each connection to a different member, so this retries until the right member responds.
+  /// Fetches metrics until the probed member responds, as a load balancer sends each connection to a different member.
   private func metricsAttempts(at probe: Probe) async -> [Result<MetricsPage, EtcdError>] {
     var attempts: [Result<MetricsPage, EtcdError>]
     if let first = probe.firstMetricsAttempt {

@@ -29,7 +29,7 @@ extension Observation {
   fileprivate var unlistedURLs: [String] {
     guard let host, !members.isEmpty else { return [] }
     var urls = host.otherMemberURLs()
-    if localProbe == nil, installation != nil { urls += host.clientURLs.suffix(1) }
+    if localProbe == nil, installation != nil { urls += host.clientURLs.suffix(1) }  // The host's member is unlisted.
     let listed = members.filter { !$0.name.isEmpty }.flatMap { $0.peerUrls + $0.clientUrls }
     let listedHosts = listed.map { try? EtcdURL($0).host }
     return urls.filter { !listedHosts.contains(try? EtcdURL($0).host) }

@@ -38,12 +38,13 @@ extension Examiner {
       guard !isUnstarted, probe.wasContacted, remote.usesTLS(at: probe.endpoint) else { continue }
       ports.append(MemberPort(url: probe.endpoint, use: .server, member: probe.name))
     }
+    // If another cluster responds at a member's client address, the peer port still shows whether the member runs.
     let withPeerPorts = probes + observation.probes(.foreign)
     for member in observation.members where withPeerPorts.contains(where: { $0.member?.id == member.id }) {
       guard let url = mainPeerURL(of: member, in: observation) else { continue }
       ports.append(MemberPort(url: url, use: .peer, member: member.title))
     }
-    // Retry the ports that `silentPorts(of:)` gave up on only if this check waits longer.
+    // Skip the ports at which `silentPorts(of:)` has already timed out, unless this check would wait longer.
     let knownSilentURLs = timeout <= Self.earlyCheckTimeout ? observation.silentURLs : []
     return await check(ports, within: timeout, skipping: knownSilentURLs)
   }

@@ -31,7 +31,8 @@ extension Examiner {
       probe.status = status
       probe.header = status.header
     case .failure(let error):
-      // Treat a late "invalid token" as a timeout: a partitioned member sends it after waiting to apply the login.
+      // A partitioned member waits in vain for the Raft entry of this client's login, and then reports an invalid
+      // token. Treat that error as a timeout if it arrives late.
       let hasTimedOut = error.code == .unauthenticated && .now - start > .seconds(2 * Limits.longestWait)
       probe.failure = hasTimedOut ? .timeout : error
       if case .otherCluster(let id) = error.connectionProblem { probe.header = .with { $0.clusterID = id } }
@@ -41,7 +42,8 @@ extension Examiner {
     // A learner rejects the remaining requests.
     if probe.isLearner { return probe }
     let shouldRead = depth != .statusOnly && !probe.lacksLeader
-    // Write to embedded nodes only when sampling: a write advances the Raft index, and they have no disk to hang.
+    // The test write detects a hung disk, but advances the Raft index. Embedded nodes have no disk that could hang, so
+    // write to them only during sampling.
     let isSampling = timeLimit != nil  // `sample(for:)` sets a time limit, and `examine()` doesn't.
     let shouldWrite = shouldRead && depth != .readOnly && (remote != nil || isSampling)
     let needsHeader = probe.header == nil && !probe.isGiven
@@ -51,7 +53,8 @@ extension Examiner {
     probe.write = await writeResult
     if let list = await list { probe.record(list) }
     if let read = probe.successfulRead?.latency, let write = probe.write?.value {
-      let statusLatency = probe.time - start  // As the first request, it may include the time to connect.
+      // The status request came first and may have had to connect, so deduct that time for the upper bound.
+      let statusLatency = probe.time - start
       let connectionTime = min(read, write) * Self.connectionRoundTrips
       probe.latencyRange = min(statusLatency, read, write)...max(statusLatency - connectionTime, read, write)
     }
@@ -126,7 +129,7 @@ extension Examiner {
     // Pause first, because a CPU-throttled member looks fast just after it has responded.
     try? await Task.sleep(for: .milliseconds(50))
     guard let latency = await write(at: probe.endpoint).value else { return probe }
-    let networkAllowance = min(range.lowerBound, threshold)
+    let networkAllowance = min(range.lowerBound, threshold)  // The fastest request estimates the network's latency.
     var probe = probe
     if latency > threshold + networkAllowance { probe.confirmedSlowWrite = latency }
     return probe

@@ -32,7 +32,7 @@ package struct Examiner: Sendable {
   private static let timeoutMin = Duration.milliseconds(200)
 
   let etcd: any Etcd
-  let lab: (any Lab)?
+  let lab: (any Lab)?  // Set for an embedded cluster; nil for a standalone node or a remote cluster.
   private let logsIn: Bool
   let metricsURLs: [String]
   /// The names that the user gave to new members, by ID. etcd learns a member's name only when the member starts.
@@ -112,6 +112,7 @@ package struct Examiner: Sendable {
     let timeout = Self.timeoutMin + (lastResponseTime - start) * 2
     var observation = await limited(to: timeout, until: .now + timeout)
       .discoverCluster(from: given, .statusOnly, reusing: [], readsMetrics: false)
+    // If the advertised URLs lead to servers after all, start over with the normal timeout for the absent members.
     let isAnyInReach = observation.canReachAdvertisedURLs || observation.probes.contains(where: \.seemsFrozen)
     if isAnyInReach, !observation.absentMembers.isEmpty { return await examiner.observe(.statusOnly) }
     await examiner.addMetrics(to: &observation)
@@ -224,8 +225,8 @@ package struct Examiner: Sendable {
     return observation
   }
 
-  /// Revisions may differ just because of concurrent writes. A second read rules that out: a linearizable read must
-  /// return at least the revision that any member returned earlier.
+  /// Reads again if the members' revisions differ, which concurrent writes alone can cause. The second read rules out
+  /// that cause: a linearizable read must return at least the revision that any member returned earlier.
   private func compareRevisions(in observation: inout Observation) async {
     let revisions = observation.reached.compactMap(\.successfulRead?.revision)
     guard let newest = revisions.max(), newest != revisions.min() else { return }
@@ -265,7 +266,7 @@ package struct Examiner: Sendable {
     // Prefer serving members, because a partitioned member reports outdated alarms.
     var statuses = observation.serving.compactMap(\.status)
     if statuses.isEmpty { statuses = observation.reached.compactMap(\.status) }
-    if statuses.isEmpty {
+    if statuses.isEmpty {  // A status includes the alarms. Without one, request them, which goes through the Raft log.
       guard depth == .full, let endpoint = observation.serving.first?.endpoint else { return nil }
       return await alarms(at: endpoint).value
     }
@@ -306,7 +307,7 @@ extension Observation {
     matchAbsentInitialMembers()
   }
 
-  /// True during an election, and while a member that has just started connects to its peers.
+  /// True if an election may be in progress, or a member may still be connecting to its peers. False without quorum.
   var mayBeSettling: Bool {
     if voters?.areTooFew == true || labQuorum?.isReached == false { return false }
     return !probes(.leaderless, .stalled).isEmpty || !closedLinks.isEmpty

@@ -60,7 +60,7 @@ package struct Installation: Sendable, Equatable {
   package static let oldDataPrefix = "old-data-"
 
   package var manager: Manager
-  /// The directory that stands for `/`.
+  /// The prefix under which etch looks for the machine's absolute paths; empty for the real root directory.
   package var root = ""
   package var name: String?
   /// The member's data directory; nil if it is unknown, or if the WAL is kept elsewhere.

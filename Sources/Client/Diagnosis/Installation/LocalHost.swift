@@ -34,7 +34,7 @@ package struct LocalHost: Sendable {
 }
 
 extension Observation {
-  /// The probes that a report lists. They include guessed addresses, which must not affect the verdict.
+  /// The probes that a report lists. They add other members' guessed addresses, which must not affect the verdict.
   package var shownProbes: [Probe] { probes + failedGuesses }
 
   var failedGuesses: [Probe] {
@@ -48,9 +48,10 @@ extension Observation {
   var localProbe: Probe? {
     guard let host, let installation else { return nil }
     if let probe = probes.first(where: isOfLocalMember) { return probe }
-    // Fall back on the address. If the member has exited, skip other members' probes: one may have taken its address.
+    // Fall back on the host's client addresses. If a member with a non-loopback peer URL has exited with an error, skip
+    // the probes of other members, because one of them may have taken its address.
     let mayBeDisplaced =
-      hostInspection?.log.fatalEntry != nil && !installation.peerURLs.allSatisfy(ClusterIdentity.isLocal)
+      hostInspection?.log.fatalEntry != nil && installation.peerURLs.contains { !ClusterIdentity.isLocal($0) }
     return probes.first { probe in
       if mayBeDisplaced, probe.member != nil { return false }
       guard host.hasEndpoint(probe.endpoint) else { return false }

@@ -43,7 +43,7 @@ extension Certificate {
     var issuers = chain.intermediates
     // List an expired root CA for each peer port, because it keeps that member from rejoining.
     if port.use == .peer, let anchor = chain.anchor, anchor.notAfter < observation.time {
-      // If no member was reached, perhaps only this client's copy of the CA has expired.
+      // Omit the CA if it is the leaf, or if no member was reached: perhaps only this client's copy has expired.
       if !observation.reached.isEmpty, anchor != chain.leaf { issuers.append(anchor) }
     }
     return [Certificate(leafOf: chain, at: port)]

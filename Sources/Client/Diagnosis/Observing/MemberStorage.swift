@@ -19,7 +19,8 @@ extension MemberStorage {
     let logs = files.filter(\.isWAL)
     // Report a deletion only if all open files of a kind are deleted, because a replaced file stays open for a moment.
     deletedPaths = [databases, logs].filter { $0.allSatisfy(\.isDeleted) }.compactMap(\.first?.path)
-    let candidates = databases + files.filter(\.hasLeftContainer)  // These have no path, so any may be the database.
+    // A file that was moved out of a container's mounted directory has no path, so it may be the database too.
+    let candidates = databases + files.filter(\.hasLeftContainer)
     func mayHaveOpenDatabase(in directory: String) -> Bool {
       if candidates.isEmpty { return true }  // Without evidence, assume that nothing was replaced.
       return candidates.contains { isSameFile($0.link, "\(directory)/member/snap/db") }

@@ -20,7 +20,7 @@ package struct MetricsPage: Sendable {
       return 1 - countWithin / count
     }
 
-    /// True if the mean is above a limit, and not just because of a few outliers.
+    /// True if the mean is above the limit. To rule out outliers, most of two or more samples must be above half of it.
     func isMostly(above limit: Double) -> Bool { count >= 2 && mean > limit && share(above: limit / 2) > 0.5 }
   }
 
@@ -136,7 +136,8 @@ package struct MetricsPage: Sendable {
   var memberID: UInt64? { label("server_id", of: .id).flatMap { UInt64($0, radix: 16) } }
   var isLeader: Bool { self[.isLeader] == 1 }
   var version: String? { label("server_version", of: .version) }
-  var isEtch: Bool { label("server_go_version", of: .goVersion)?.hasPrefix("none") == true }  // etch isn't Go.
+  /// True if the member runs etch, which isn't written in Go, and so reports `none` as its Go version.
+  var isEtch: Bool { label("server_go_version", of: .goVersion)?.hasPrefix("none") == true }
 
   private func label(_ name: String, of metric: Metric) -> String? {
     series[metric.rawValue]?.first { $0.value == 1 }?.key[name]  // An info metric marks its current labels with 1.

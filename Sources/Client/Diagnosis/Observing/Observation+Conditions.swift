@@ -62,6 +62,7 @@ extension Observation {
       // Believe the peers only if they have a leader. Otherwise, they may be the ones that are partitioned.
       if reached.contains(where: { !$0.lacksLeader }) { return .down }
     }
+    // If other advertised URLs work from here and this one shows no sign of a server, the member is down.
     if canReachAdvertisedURLs, probe.header == nil, !probe.isInaccessible { return .down }
     return .unknown
   }

@@ -26,7 +26,7 @@ extension Observation {
   /// The closed links, and those that could be the reason why a follower is missing heartbeats.
   var brokenLinks: Set<Link> {
     let followers = Set(followersMissingHeartbeats.compactMap(\.id))
-    // Suspect each link from such a follower to another one, or to a member that could not be checked.
+    // Suspect each link between two of these followers, or between one of them and a member that couldn't be checked.
     let possibleEnds = followers.union(probes(.unreachable, .unknown).compactMap(\.member?.id))
     let suspected = links.filter { $0.isSubset(of: possibleEnds) && !$0.isDisjoint(with: followers) }
     return Set(closedLinks + suspected)

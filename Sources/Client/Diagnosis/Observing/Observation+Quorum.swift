@@ -96,8 +96,8 @@ extension Observation {
     return tolerated
   }
 
-  /// Only a fully connected quorum is sure to elect a leader. It isn't enough that one member can reach a quorum,
-  /// because its log may be too short to win their votes.
+  /// True if `ids` contains a quorum without a broken link. Only such a quorum is sure to elect a leader. It isn't
+  /// enough that one member can reach a quorum, because its log may be too short to win their votes.
   private func canElectLeader(among ids: [UInt64], quorum: Int, broken: Set<Link>) -> Bool {
     ids.combinations(of: quorum).contains { group in !broken.contains { $0.isSubset(of: group) } }
   }

@@ -19,7 +19,7 @@ package struct Observation: Sendable {
   /// Metrics that a load balancer returned from members that were not reached otherwise.
   var otherMetrics: [MetricsPage] = []
   var traffic = PeerTraffic()
-  /// This client's own watches; nil for embedded nodes.
+  /// The watches that this client has opened, which the members' metrics include; nil for embedded nodes.
   var identityWatches: IdentityWatchLog?
   /// True if a member that was given by a different address also responds at its advertised URL.
   var hasReachedAdvertisedURL = false
@@ -58,7 +58,7 @@ package struct Observation: Sendable {
   /// True for a single member that other machines can reach, so that it may have been meant to join them.
   package var isLoneMemberOnNetwork: Bool {
     guard let member = members.only, !isLab, !isBehindProxy else { return false }
-    return !(member.clientUrls + member.peerUrls).allSatisfy(ClusterIdentity.isLocal)
+    return (member.clientUrls + member.peerUrls).contains { !ClusterIdentity.isLocal($0) }
   }
 
   package var isBehindProxy: Bool { members.contains(where: \.isProxy) }
@@ -130,7 +130,7 @@ package struct Observation: Sendable {
 
   func isForeign(_ probe: Probe) -> Bool {
     guard let header = probe.header else { return false }
-    return header.clusterID != clusterID && header.clusterID != 0
+    return header.clusterID != clusterID && header.clusterID != 0  // An ID of 0 identifies no cluster.
   }
 
   /// True if the member that was addressed responded. A different one may respond if several members advertise

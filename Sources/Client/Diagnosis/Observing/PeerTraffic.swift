@@ -53,6 +53,7 @@ struct PeerTraffic: Sendable {
     guard let peers = history.last?.connectedPeers else { return false }
     let period = Duration.seconds(MetricsPage.heartbeatPeriod)
     let margin = Duration.seconds(MetricsPage.timingMargin)
+    // For `sent`, use only the peers that sent no Raft messages, because their links carry nothing but heartbeats.
     let readings = history.filter { $0.connectedPeers == peers }.map { page in
       (
         earliest: page.requestTime, latest: page.time,

@@ -118,6 +118,7 @@ package struct Probe: Sendable {
 
   /// True if the two responses can't have come from one cluster, whatever its ID.
   func contradicts(_ other: Probe) -> Bool {
+    // In one cluster, a member can't have two start times, and a term can't have two leaders.
     if id == other.id, let startTime, let otherStartTime = other.startTime, startTime != otherStartTime { return true }
     if let status, let otherStatus = other.status, status.raftTerm == otherStatus.raftTerm {
       let bothHaveLeaders = status.leader != 0 && otherStatus.leader != 0

@@ -14,7 +14,7 @@ package struct DefragmentationPlan: Sendable {
   /// Members with a small file and few free pages, as after an interrupted run. The caller confirms this by comparing
   /// their size with that of a freshly defragmented member, because etcd's count of free pages can be out of date.
   package let probablyDefragmented: [Member]
-  /// Members that can't be defragmented.
+  /// Members that can't be defragmented, apart from those that have never started and so have no name.
   package let skippedMembers: [Member]
   package let warnings: [String]
 

@@ -25,6 +25,7 @@ package struct PeerURLWarning: Sendable {
     }
   }
 
+  /// Warns if loopback peer URLs would keep the new member and the existing members from reaching each other.
   private static func loopbackWarnings(_ urls: [String], _ members: [Member]) -> [PeerURLWarning] {
     let localMembers = members.filter(\.hasOnlyLocalPeerURLs)
     let isNewURLLocal = urls.allSatisfy(ClusterIdentity.isLocal)

@@ -20,7 +20,7 @@ package struct Replacement: Sendable {
   package private(set) var warnings: [String] = []
   package private(set) var notes: [String] = []
 
-  package var needsStarting: Bool { new?.name.isEmpty ?? true }
+  package var needsStarting: Bool { new?.name.isEmpty ?? true }  // A member has no name until its first start.
 
   /// Plans an addition without a removal.
   package init(adding name: String, at urls: [String], promoting promotes: Bool, in observation: Observation)
@@ -78,7 +78,8 @@ package struct Replacement: Sendable {
       if let memberAtURL, !memberAtURL.name.isEmpty, memberAtURL.name != name { throw Self.urlInUse(by: memberAtURL) }
       old = member
       new = memberAtURL
-      // etcd refuses to add a member while another is down, and a corrupt member should not keep serving.
+      // Remove the old member first if it is down or a learner, because etcd would refuse to add another. Do the same
+      // during a CORRUPT alarm, because a corrupt member should not keep serving.
       removesFirst = !observation.works(member) || member.isLearner || observation.isRaised(.corrupt)
     }
     if let old { try checkRemoval(of: old, observation) }
@@ -113,6 +114,7 @@ package struct Replacement: Sendable {
     return warnings
   }
 
+  /// Plans a replacement at the member's own peer URL, or resumes one whose learner only needs to be promoted.
   private mutating func planInPlace(of member: Member, isURLGiven: Bool, _ observation: Observation) throws(EtcdError) {
     let condition = observation.condition(of: member)
     let isIntact = !observation.corruptMembers.contains(member) && condition != .foreign
@@ -151,6 +153,7 @@ package struct Replacement: Sendable {
         "\(old.title) is the only voting member, so its data would be lost",
         remedy: "specify a new peer URL, so that the new member can join before the old member is removed")
     }
+    // Refuse if any voter besides the old and the new member is unavailable.
     if let unavailable = observation.unavailableVotersText(except: old.id), !otherVoters.allSatisfy(observation.works) {
       throw Self.refusal(
         message, cause: "\(unavailable), and etcd refuses to add a member while another member is unavailable",

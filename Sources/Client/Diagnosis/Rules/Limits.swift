@@ -8,7 +8,7 @@ package enum Limits {
   package static let quotaCritical = 0.95
   /// Growth is ignored below this fraction of the quota, because a new database grows fast until its first compaction.
   static let quotaForecast = 0.5
-  /// Seconds until the quota is reached, as in etcd's alert.
+  /// A database gets a warning if it will reach its quota within this many seconds, as in etcd's alert.
   static let timeToQuota = 4.0 * 3600
   /// Quotas differ if the smallest is below this fraction of the largest.
   static let similarQuotas = 0.9
@@ -63,9 +63,9 @@ package enum Limits {
 
   // MARK: Processes
 
-  /// Elections, disconnections or disk stalls per ``recurrencePeriod`` seconds, as in etcd's alert for elections.
+  /// The limit for elections, disconnections or disk stalls per ``recurrencePeriod``, as in etcd's alert for elections.
   static let recurrences = 4.0
-  static let recurrencePeriod = 15.0 * 60
+  static let recurrencePeriod = 15.0 * 60  // In seconds.
   /// Counters don't say when their events happened, so the limit for them depends on the member's uptime.
   static func recurrences(in uptime: Double) -> Double { recurrences * max(1, uptime / recurrencePeriod) }
   /// A member that starts more than this many seconds after another may have been restarted.
@@ -97,9 +97,8 @@ package enum Limits {
   static let eventsMin = 10.0
   /// This many failures during one window are unlikely to be a coincidence.
   static let repeatedEvents = 3.0
-  /// Fractions of the requests of one gRPC method.
-  static let mostRequests = 0.5
-  static let failedRequestShare = 0.05
+  static let mostRequests = 0.5  // A fraction of the requests of one gRPC method.
+  static let failedRequestShare = 0.05  // The fraction of one gRPC method's requests that may fail.
   static let failedProposalsPerSecond = 5.0
   static let pendingProposals = 200.0
   static let transactionConflictsPerSecond = 10.0
@@ -112,11 +111,9 @@ package enum Limits {
   /// A mass deletion removes at least this many keys, and this fraction of all keys.
   static let deletedKeys: Int64 = 100
   static let deletedKeyShare = 0.25
-  /// Bytes per second that one member sends to its clients.
-  static let readRate = 10e6
-  /// Bytes in the average response.
-  static let readSize = 1e6
-  static let largeReadsMin = 3.0
+  static let readRate = 10e6  // The limit for the bytes per second that one member sends to its clients.
+  static let readSize = 1e6  // The limit for the bytes in the average response.
+  static let largeReadsMin = 3.0  // The number of responses that is needed to judge their size.
   /// The login rate that one member tolerates. Each login takes about 70 ms of CPU.
   static let loginsPerSecond = 5.0
   /// The fraction of recent changes that makes a key hot, and the number of changes needed to judge that.

@@ -25,6 +25,7 @@ extension Observation {
       let needsAdvice = inspection.hasExited || (isUnexplained && !probe.isInaccessible)
       if finding.concerns(probe), needsAdvice { advise(on: probe, after: inspection, in: &finding) }
     } else if let fatalEntry = inspection.log.fatalEntry, !fatalEntry.text.contains(MemberLog.removal) {
+      // Without a probe of the member, only general advice is possible. That advice doesn't suit a removed member.
       finding.remedy = Self.remedyForFailure
     }
     return [finding] + others

@@ -15,7 +15,8 @@ extension Observation {
   /// Suggests the more thorough `health`; empty if a sampling window shows that `health` is already running.
   var healthCommands: [SuggestedCommand] { window == nil ? ["health"] : [] }
 
-  /// The command that defragments the cluster; empty unless every member is serving and can safely be taken down.
+  /// The command that defragments the cluster; empty unless every member is serving, none is sending a backup, and each
+  /// can safely be taken down. A cluster that needs every voter is exempt from the last condition.
   var defragmentationCommands: [SuggestedCommand] {
     guard members.allSatisfy({ condition(of: $0) == .serving }), probesSendingBackups.isEmpty else { return [] }
     guard needsEveryVoter || members.allSatisfy({ objection(toStopping: $0) == nil }) else { return [] }
@@ -42,7 +43,7 @@ extension Observation {
 
   /// Directs a finding's commands to healthy endpoints, if those differ from the given ones.
   func addingEndpoints(to finding: Finding, among findings: [Finding]) -> Finding {
-    // Leave the commands alone at a prompt, which fails over by itself.
+    // Skip embedded clusters, prompts (which fail over by themselves), and findings with only system shell commands.
     guard !isLab, !isAtPrompt, finding.commands.contains(where: { !$0.needsSystemShell }) else { return finding }
     let suggestsHealthCheck = finding.commands == healthCommands || finding.code == .longWaits
     if suggestsHealthCheck { return finding }  // `health` has to check the unhealthy endpoints too.

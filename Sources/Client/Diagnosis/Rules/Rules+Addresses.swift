@@ -76,10 +76,10 @@ extension Rules {
       let timing = isSingle ? " before you add a member" : ""
       let remedy = "if the URL is wrong, correct it with `\(command)`\(timing)"
       func finding(_ text: String) -> Finding {
-        // A single member doesn't use its peer URL.
+        // This is only a note for a single member, which doesn't use its peer URL.
         Finding(.advertisedURL, isSingle ? .note : .warning, of: member, text, remedy: remedy)
       }
-      let isAloneOnNetwork = isSingle && !member.clientUrls.allSatisfy(ClusterIdentity.isLocal)
+      let isAloneOnNetwork = isSingle && member.clientUrls.contains { !ClusterIdentity.isLocal($0) }
       let hasRemotePeers = observation.members.contains { !$0.hasOnlyLocalPeerURLs }
       if member.hasOnlyLocalPeerURLs, isAloneOnNetwork || hasRemotePeers {
         return finding(
@@ -99,7 +99,7 @@ extension Rules {
       guard let warning = PeerURLWarning.clientURLWarnings(member.peerUrls, observation.members).first else {
         return nil
       }
-      // Only warn unless every peer URL serves metrics, which proves that it leads to a client port.
+      // The cluster is degraded only if every peer URL serves metrics, which proves that it leads to a client port.
       let servingMetrics = observation.reached.filter { $0.metrics != nil }
       let clientAddresses = servingMetrics.map { ClusterIdentity.address($0.endpoint) }
       let hasNoPeerPort = member.peerUrls.allSatisfy { clientAddresses.contains(ClusterIdentity.address($0)) }

@@ -26,7 +26,7 @@ extension Rules {
     return [finding]
   }
 
-  /// A member is blamed only if a majority of all voters disagrees with it.
+  /// Reports that the members' data differ. A member is blamed only if a majority of all voters disagrees with it.
   static func differingData(_ observation: Observation) -> [Finding] {
     guard let mismatch = DataMismatch(observation) else { return [] }
     let evidence = mismatch.evidence

@@ -1,7 +1,6 @@
 import Essentials
 import EtcdAPI
 
-// Rules about the validity periods of certificates.
 extension Rules {
   static func certificateValidity(_ observation: Observation) -> [Finding] {
     observation.certificates.compactMap { certificate in

@@ -71,6 +71,7 @@ extension Rules {
     let intermediates = servers.filter(\.isIssuer)
     return servers.filter { !$0.isIssuer && !$0.isTrustedByClient }.compactMap { leaf in
       let presenters = intermediates.filter { $0.subject == leaf.issuer }.map(\.member)
+      // The chain is incomplete if other members present the leaf's issuer, but the leaf's own member doesn't.
       if presenters.isEmpty || presenters.contains(leaf.member) { return nil }
       return Finding(
         .certificateUnfit, .warning, of: leaf.member,
@@ -82,7 +83,8 @@ extension Rules {
     }
   }
 
-  /// Members may trust several CAs, so a different CA is a problem only if the member also has trouble connecting.
+  /// Reports peer certificates, other than self-signed ones, that aren't from the majority's CA. Members may trust
+  /// several CAs, so this is only a note unless the member also has trouble connecting.
   static func differingCAs(_ observation: Observation) -> [Finding] {
     let peers = observation.certificates.filter { $0.use == .peer && !$0.isIssuer && $0.issuer != $0.subject }
     let fromMajorityCA = peers.first { peer in peers.count(where: peer.hasSameCA(as:)) > peers.count / 2 }

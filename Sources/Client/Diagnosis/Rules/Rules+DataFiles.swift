@@ -16,6 +16,7 @@ extension Rules {
           don't restart \(probe.name). A snapshot or defragmentation can crash it too, so first save the keys with \
           `export '' keys.ndjson`
           """)
+      // Suggest a replacement only if there are other members to copy the data from, and none of them is affected.
       guard affected.count == 1, observation.members.count > 1, let member = probe.member else { return finding }
       finding.commands = observation.replacementCommands(for: member)
       if !finding.commands.isEmpty {

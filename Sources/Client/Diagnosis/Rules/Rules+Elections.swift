@@ -1,7 +1,7 @@
-// Rules about unplanned leader changes.
 extension Rules {
   private static let electionRemedy = "if the members were not restarted on purpose, check their logs"
 
+  /// Reports unplanned leader changes during the window, or frequent ones since a member started.
   static func elections(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
     let formerLeaders = window.leaders.dropLast().map { observation.name(of: $0.member) }
     let mostAffected = formerLeaders.max(of: { name in formerLeaders.count { $0 == name } })
@@ -34,6 +34,7 @@ extension Rules {
     return [Finding(.elections, .note, of: mostAffected, "there was a leader election during this check\(suffix)")]
   }
 
+  /// The leader changes that all members counted or that this client saw, whichever are more, less planned transfers.
   private static func electionCount(during window: SamplingWindow, _ observation: Observation) -> Double {
     let growths = observation.reached.compactMap(window.growth(of:))
     let reported = growths.compactMap { $0[.leaderChanges] }.min() ?? 0
@@ -50,7 +51,8 @@ extension Rules {
       let uptime = observation.uptime(of: probe)
     else { return nil }
     let initialElection = 1.0
-    // Count each later restart as planned: a stopping leader transfers leadership, and loses its count of transfers.
+    // Count one planned election for each member that started later than this one. A leader transfers leadership when
+    // it stops, but the restart resets its count of transfers.
     let restarts = observation.reached.compactMap(\.startTime).count { $0 > startTime + Limits.simultaneousStart }
     let transfers = observation.members.compactMap { observation.metrics(of: $0.id)?.leadershipTransfers }.reduce(0, +)
     let unplanned = leaderChanges - initialElection - Double(restarts) - transfers

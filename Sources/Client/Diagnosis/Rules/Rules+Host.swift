@@ -3,7 +3,7 @@ import EtcdAPI
 
 // Rules that check whether the member that `--local` refers to runs as its configuration intends.
 extension Rules {
-  /// What a member logs when a member of another cluster, or of an earlier state of its own, contacts it.
+  /// What a member logs when it is contacted by a peer from another cluster, or from an earlier state of its cluster.
   private static let unknownPeerMessages = ["cluster ID mismatch", "failed to find remote peer", "; ID mismatch"]
   /// Peers retry several times a second, so a longer silence means that they have stopped.
   private static let peerRetrySeconds = 10.0
@@ -19,7 +19,7 @@ extension Rules {
     return Double(contacts.count) >= Limits.repeatedEvents
   }
 
-  /// Reports a member that has formed its own cluster, as after a start without data or other initial members.
+  /// Reports a member that has formed its own cluster, as after a start with neither data nor other initial members.
   static func splitOffMember(_ observation: Observation) -> [Finding] {
     guard observation.members.count == 1, let probe = observation.serving.first,
       isContactedByUnknownPeers(probe, observation)

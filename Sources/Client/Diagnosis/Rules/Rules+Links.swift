@@ -1,6 +1,5 @@
 import EtcdAPI
 
-// Rules about the network between members.
 extension Rules {
   /// The number of etcd's own round-trip measurements that are needed to call a link slow.
   private static let roundTripSamplesMin = 6.0
@@ -41,6 +40,7 @@ extension Rules {
           remedy: "check firewalls and routes between \(proseList(followers.flatMap(\.peerURLs)))")
       ]
     }
+    // If only one follower misses heartbeats, the link's other end is presumably a member that could not be checked.
     let unreachable = observation.probes(.unreachable, .unknown).map(\.name)
     guard let follower = followers.first, !unreachable.isEmpty else { return [] }
     let names = proseList(unreachable, conjunction: "or")
@@ -143,7 +143,8 @@ extension Rules {
     return slowLink(between: probe.name, and: peers, seconds: latency, observation)
   }
 
-  /// etcd measures its links only twice a minute, so this uses all measurements since the reporting member started.
+  /// Judges the link to an unreachable member by another member's round-trip metrics. etcd measures its links only
+  /// twice a minute, so this uses all measurements since the reporting member started.
   private static func slowLink(ofUnreachable probe: Probe, _ observation: Observation) -> Finding? {
     guard let member = probe.member, let reporter = observation.leader ?? observation.serving.first,
       let roundTrips = reporter.metrics?.histogram(.roundTrip, where: { $0["To"] == memberText(member.id) }),

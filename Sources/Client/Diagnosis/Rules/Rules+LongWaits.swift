@@ -74,7 +74,7 @@ extension Rules {
       guard let count = probe.metrics?.diskWrites(longerThan: Limits.longestWait),
         let uptime = observation.uptime(of: probe), count > Limits.recurrences * uptime / Limits.recurrencePeriod
       else { return nil }
-      let limit = Limits.recurrences(in: uptime)  // With a short uptime, a warning needs more than that rate.
+      let limit = Limits.recurrences(in: uptime)  // Besides that rate, a warning needs a minimum number of stalls.
       let writes = count == 1 ? "1 disk write" : "\(whole(count)) disk writes"
       return Finding(
         .longWaits, count >= limit ? .warning : .note, of: probe,

@@ -1,6 +1,5 @@
 import EtcdAPI
 
-// Rules about the number of voters and learners.
 extension Rules {
   /// Warns if a cluster seems to have shrunk to one member. The given endpoints are the only evidence of its old size.
   static func lastMember(_ observation: Observation) -> [Finding] {

@@ -6,7 +6,7 @@ extension Rules {
   static func defragmentations(_ observation: Observation) -> [Finding] {
     observation.defragmentingProbes.map { probe in
       let name = probe.name
-      // A member that still responded may have only just begun, or may finish in a moment.
+      // This is only a note if the member still serves: its defragmentation may have just begun, or be nearly done.
       let severity: Finding.Severity = observation.condition(of: probe) == .serving ? .note : .degraded
       var finding = Finding(
         .defragmenting, severity, of: probe, "\(name) is defragmenting, and cannot serve clients until it finishes",
@@ -21,7 +21,7 @@ extension Rules {
     }
   }
 
-  /// A member that needs a snapshot doesn't respond until it has one, so this relies on the leader's metrics.
+  /// Reports running and failing snapshot transfers from the leader's metrics, as the recipient doesn't respond yet.
   static func snapshots(_ observation: Observation) -> [Finding] {
     guard let leader = observation.leader, let metrics = leader.metrics else { return [] }
     func areSnapshotsFailing(to member: Member) -> Bool {

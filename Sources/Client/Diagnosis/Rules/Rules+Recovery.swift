@@ -30,7 +30,8 @@ extension Rules {
     let mayBeEmbedded = leader.isEtch && (observation.members.count == 1 || observation.isLab)
     if mayBeEmbedded { return [] }  // An embedded node had no clients before it loaded the snapshot.
     let restoredRevisionMin = revision - Int64(clamping: index)  // Each Raft entry added at most one revision.
-    // Report nothing if the restored revision is compacted, because old watches then fail instead of missing events.
+    // A lower bound of 1 or less is no sign of a restore. Also report nothing if the restored revision is compacted,
+    // because old watches then fail instead of missing events.
     guard restoredRevisionMin > max(1, compacted) else { return [] }
     return [
       Finding(

@@ -1,6 +1,5 @@
 import EtcdAPI
 
-// Rules about the releases that the members run.
 extension Rules {
   /// The notable releases of one minor version.
   private struct Series {

@@ -20,6 +20,7 @@ extension Rules {
       guard let id = probe.header?.clusterID else { return nil }
       let problem =
         "belongs to another cluster: its cluster ID is \(memberText(id)), not \(memberText(observation.clusterID))"
+      // The endpoint may simply be wrong if no member has this address, or if that member's peers still hear from it.
       guard let member = probe.member, observation.isHeardByPeers(member) != true else {
         return Finding(
           .foreignCluster, .unhealthy, of: probe, "\(probe.endpoint) \(problem)",

@@ -1,7 +1,6 @@
 import EtcdAPI
 import GoText
 
-// Rules about the size of the databases.
 extension Rules {
   /// The suggested compaction keeps a tenth of the history, but no more than this.
   private static let keptRevisionsMax: Int64 = 10_000

@@ -4,7 +4,7 @@ import EtcdAPI
 extension Rules {
   /// Reports an outage in which members respond but none serves, unless a failure in `causes` already describes it.
   static func quorum(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
-    if let quorum = observation.labQuorum, !quorum.isReached {
+    if let quorum = observation.labQuorum, !quorum.isReached {  // An embedded cluster knows its true quorum.
       let text = "there is no quorum, so nothing can be written: \(quorum)"
       return [Finding(.noQuorum, .unhealthy, text, remedy: "see `lab status` for the state of each node")]
     }
@@ -24,6 +24,7 @@ extension Rules {
     }
     if !areAllVotersBlocked { text += " through \(proseList(blocked.map(\.name)))" }
     var finding = Finding(.noLeader, .unhealthy, text, run: observation.labHealCommands)
+    // At a prompt, the health is merely unknown if the voters that could not be checked may form a quorum.
     if observation.isAtPrompt, mayOthersHaveQuorum { finding.severity = .unknown }
     if blocked.contains(where: causes.explainDelays) { return [finding] }  // The cause's finding has the remedy.
     if lacksLeader {
@@ -76,7 +77,7 @@ extension Rules {
     if window.hasLeaderChange, causes.contains(where: { $0.code == .elections && $0.severity >= .degraded }) {
       return []
     }
-    // A known cause at the leader explains every member's latency, and one at any member may explain the leader's.
+    // A known cause at the leader explains every member's latency. A cause at any member may explain the leader's.
     if causes.explainDelaysAtLeader(observation) { return [] }
     let slow = observation.serving.filter { observation.excessLatency(at: $0) > Limits.excessLatency }
     let isLeaderSlow = slow.contains { $0.id == observation.leader?.id }

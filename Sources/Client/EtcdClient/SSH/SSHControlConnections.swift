@@ -5,7 +5,7 @@ import Synchronization
 /// The connections to one ssh's control socket. Each carries one channel at a time.
 ///
 /// They are reused instead of closed, because OpenSSH 9.2 exits if it loses a connection on which a channel has failed
-/// to open, and can crash if it loses one whose channel is still open.
+/// to open, and can crash if it loses a connection whose channel is still open.
 final class SSHControlConnections: Sendable {
   struct Connection {
     let descriptor: Int32

@@ -5,9 +5,7 @@ package struct ClockTime: Sendable, Comparable {
   /// Seconds since 1970.
   package let seconds: Int
 
-  package init(seconds: Int) {
-    self.seconds = seconds
-  }
+  package init(seconds: Int) { self.seconds = seconds }
 
   package static var now: ClockTime { ClockTime(seconds: time(nil)) }
 

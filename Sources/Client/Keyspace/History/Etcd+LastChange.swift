@@ -1,7 +1,7 @@
 import EtcdAPI
 
 extension Etcd {
-  /// Finds the last event that a watch on a range has to deliver before it has reached a revision.
+  /// Finds the last event between two revisions whose key is in `range` and passes `filter`.
   ///
   /// - Returns: the event's revision, or 0 if there is none; and whether the search had to skip compacted revisions.
   package func lastChange(
@@ -14,7 +14,7 @@ extension Etcd {
         if filter.contains($0.kv.key) { lastMatch = $0.revision }
       }
       guard case .compacted(let revision) = end else { break }
-      start = max(revision, start + 1)
+      start = max(revision, start + 1)  // Continue at the oldest revision that is left, and always advance.
     }
     return (lastMatch, start != first)
   }

@@ -62,7 +62,7 @@ package struct KeyChanges {
     }
   }
 
-  /// Reads the values, and drops changes that cancelled each other out.
+  /// Reads the values, and drops the keys that were modified but have the same value and lease at both revisions.
   private mutating func withValues(_ changes: [KeyChange]) async throws(EtcdError) -> [KeyChange] {
     let etcd = etcd
     let revisions = revisions

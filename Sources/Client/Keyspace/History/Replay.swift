@@ -42,7 +42,7 @@ package struct Replay: Sendable {
   /// A summary of a response, from which the next slices are planned.
   private struct Batch {
     let revisions: ClosedRange<Int64>
-    let isFull: Bool
+    let isFull: Bool  // True if it has as many revisions as etcd sends at once, so that more may follow.
     let size: Int
 
     init?(_ events: [Event], after lastSeen: Int64) {
@@ -52,7 +52,8 @@ package struct Replay: Sendable {
       size = events.reduce(0) { $0 + $1.kv.key.count + $1.kv.value.count + eventOverhead }
     }
 
-    /// The revisions in a slice. It leaves a margin, because a slice that needs a second response costs another pass.
+    /// The number of revisions in a slice: 3/4 of this response's span, but at least `batchSize`. The margin keeps a
+    /// slice within one response, because a second response would cost another pass.
     var stride: Int64 { max(Int64(batchSize), Int64(revisions.count) / 4 * 3) }
   }
 
@@ -97,6 +98,7 @@ package struct Replay: Sendable {
     }
   }
 
+  /// The number of slices for the next pass: enough to reach `last`, within `slicesMax`.
   private func sliceCount(after batch: Batch) -> Int {
     guard batch.isFull else { return 1 }
     let needed = (last - batch.revisions.upperBound + batch.stride - 1) / batch.stride
@@ -163,6 +165,8 @@ package struct Replay: Sendable {
         }
         if isPaused, let batch { return .paused(after: batch) }
         if lastSeen >= last { return .ended(.complete) }
+        // After the known event, a progress response (one without events) from revision `last` or later ends the
+        // replay. Without reliable progress, a short batch ends it too, if the server fills all other batches.
         let mayBeFinalResponse = !response.created && lastSeen >= knownEvent && response.header.revision >= last
         if mayBeFinalResponse {
           guard let batch else { return .ended(canConfirmEnd ? .complete : .unconfirmed) }
@@ -187,7 +191,8 @@ package struct Replay: Sendable {
     }
   }
 
-  /// Requests progress notifications between two responses. Throws if the cluster is down, which a watch won't report.
+  /// Requests progress notifications between two responses, if the replay `mayEnd` because its known event has arrived.
+  /// Throws if the cluster is down, which a watch won't report.
   private func pollProgress(on stream: WatchStream, mayEnd: Bool, canConfirmEnd: Bool, isProxied: Bool) async throws {
     for ticks in 1... {
       // Repeat the request at each tick, because etcd drops it while the watch is still behind.
@@ -211,8 +216,8 @@ package struct Replay: Sendable {
 
   /// How the server signals the end of the history.
   private struct Server {
-    var reportsProgress = false
-    var sendsFullBatches = false
+    var reportsProgress = false  // True if a progress response never overtakes events.
+    var sendsFullBatches = false  // True if every response but the last has `batchSize` revisions.
 
     init() {}
 

@@ -50,7 +50,7 @@ package struct RevisionTimes: Sendable {
 
   /// The newest revision at a time, as far as it is known.
   ///
-  /// - Returns: nil if `time` is before ``start``. `lastSeen` is set if no sample was taken around `time`.
+  /// - Returns: nil if `time` is before ``start``. `lastSeen` is the last sample's time if that is long before `time`.
   package func revision(at time: ClockTime) -> (revision: Int64, lastSeen: ClockTime?)? {
     guard let index = samples.lastIndex(where: { $0.first <= time }) else { return nil }
     let sample = samples[index]

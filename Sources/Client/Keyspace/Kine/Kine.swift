@@ -9,8 +9,8 @@ package enum Kine {
     """
   package static let remedy = "change objects with kubectl, and check or back up kine's database with its own tools"
 
-  /// The most keys that one page's range may span. It is effectively unlimited, so that no range is shortened,
-  /// because kine needs three requests for a range that ends inside a directory.
+  /// The target number of keys in the range that a scan requests for one page (see ``PageRanges``). It is effectively
+  /// unlimited, so that no range is shortened: kine needs three requests for a range that ends inside a directory.
   static let reach = Int.max / 2
 
   package static func isListed(in members: [Member]) -> Bool {

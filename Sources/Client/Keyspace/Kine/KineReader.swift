@@ -9,7 +9,7 @@ import EtcdAPI
 struct KineReader {
   /// Kubernetes and k3s store all their keys here.
   private static let root = KeyRange(prefix: Data([DirectoryPath.separator]))
-  /// The bounds are valid UTF-8, which some of kine's databases require.
+  /// The ranges before and after `root`. Their bounds are valid UTF-8, which some of kine's databases require.
   private static let outsideRoot = [
     KeyRange(key: Data([1]), end: root.key), KeyRange(key: root.end, end: Data("\u{10FFFF}".utf8)),
   ]
@@ -20,6 +20,7 @@ struct KineReader {
 
   func read(_ wanted: RangeRequest) async throws(EtcdError) -> RangeResponse {
     var request = wanted
+    // Send a plain request that every release of kine understands, and apply `countOnly` to the response instead.
     request.serializable = false
     request.countOnly = false
     if wanted.range.isSingleKey { request.limit = 0 }
@@ -139,7 +140,7 @@ struct KineReader {
     return response
   }
 
-  /// The smallest directory that has all keys of a range.
+  /// The smallest directory that contains a range. Falls back to `root` if the range has no stored keys outside it.
   private func directory(around range: KeyRange) async throws(EtcdError) -> KeyRange {
     for slash in range.key.indices.reversed() where range.key[slash] == DirectoryPath.separator {
       let directory = KeyRange(prefix: Data(range.key[...slash]))

@@ -48,7 +48,7 @@ package struct DirectoryLister {
   /// The size of the first page, which covers most directories and is cheap to read.
   private static let firstLimit: Int64 = 100
   private static let limitMax: Int64 = 25_000
-  /// Less than the 128 calls that nginx allows at once on a connection.
+  /// The number of gaps to read concurrently. It is below the 128 calls that nginx allows at once on a connection.
   private static let gapsMax = 100
   /// Limits repeated splitting, because etcd counts all keys in a gap again after each split.
   private static let generationsMax = 6
@@ -117,7 +117,7 @@ package struct DirectoryLister {
     return parts.compactMap { if case .entry(let entry) = $0 { entry.name } else { nil } }
   }
 
-  /// The position up to which every entry has been found; nil if all have.
+  /// The key before which every entry has been found; nil if the listing is complete.
   package var frontier: Data? {
     for case .gap(let gap) in parts { return gap.ranges.next.key }
     return nil
@@ -135,7 +135,7 @@ package struct DirectoryLister {
       gaps.append(gap)
     }
     var responses = try await read(gaps)[...]
-    if keyCount == 0 {
+    if keyCount == 0 {  // The first read covers the whole prefix.
       totalCount = Int(responses[0].count)
       splitsLeft += totalCount / Self.keysPerSplit
     }
@@ -164,6 +164,7 @@ package struct DirectoryLister {
     do throws(EtcdError) {
       responses = try await etcd.ranges(requests)
     } catch {
+      // If the read timed out although the cluster responds, retry with much smaller pages, down to two keys.
       let largest = requests.map(\.limit).max() ?? 0
       guard largest > 2, await etcd.suggestsSmallerRead(after: error) else { throw error }
       currentLimitMax = max(2, largest / 16)
@@ -178,6 +179,7 @@ package struct DirectoryLister {
     let count = gap.count ?? Int(response.count)
     gap.count = count
     gap.receivedCount += response.kvs.count
+    // Aim for a range of a little less than the largest page, because the range's end is only a guess.
     gap.ranges.move(past: response, reach: etcd.isKine ? Kine.reach : Int(Self.limitMax) * 4 / 5)
     var entries = entries(in: response.kvs)
     var rest: [Gap] = []
@@ -233,6 +235,7 @@ package struct DirectoryLister {
       return [Gap(ranges: PageRanges(rest), limit: gap.limit, previous: directory, generation: gap.generation)]
     }
     splitsLeft -= starts.count - 1
+    // Each new gap first requests only two keys, or twice as many for each earlier split.
     return zip(starts, starts.dropFirst() + [rest.end]).map { start, end in
       Gap(
         ranges: PageRanges(KeyRange(key: start, end: end)), limit: 2 << gap.generation, previous: directory,

@@ -85,7 +85,7 @@ extension Etcd {
     of keys: [Data], at revision: Int64, splitsLeft: Int = 4
   ) async throws(EtcdError) -> (ranges: [KeyRange], mayHaveOthers: Bool) {
     var singles: [KeyRange] { keys.map { KeyRange(key: $0) } }
-    // Read unsorted keys one by one, because a range around them would make etcd count most of the store each time.
+    // Read few or unsorted keys singly. A range around unsorted keys would make etcd count most of the store each time.
     guard keys.count > 2, zip(keys, keys.dropFirst()).allSatisfy({ $0.lexicographicallyPrecedes($1) }) else {
       return (singles, false)
     }
@@ -96,7 +96,7 @@ extension Etcd {
       // Count first: a count comes from etcd's in-memory index, while before 3.7 a keys-only read goes to the disk.
       request.countOnly = true
       let count = try await range(request).count
-      if count <= keys.count { return (count == 0 ? [] : [whole], true) }
+      if count <= keys.count { return (count == 0 ? [] : [whole], true) }  // Few enough to read them all.
       request.countOnly = false
       request.keysOnly = true
       request.limit = Int64(2 * keys.count)
@@ -112,6 +112,7 @@ extension Etcd {
       }
       return (Array(ranges.joined()), true)
     }
+    // Make a range of each run of adjacent wanted keys. The keys beyond the end of the response are read singly.
     let wanted = KeySet(keys: keys)
     let found = span.kvs.map(\.key)
     let runs = found.split { !wanted.contains($0) }.map { KeyRange(key: $0.first!, end: $0.last! + [0]) }

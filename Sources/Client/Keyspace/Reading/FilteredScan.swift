@@ -14,6 +14,7 @@ package struct FilteredScan {
   /// The number of keys that have been returned.
   package private(set) var count = 0
 
+  /// The parameters are those of ``KeyScan``, but `afterCompaction` is ignored if the values are read after the names.
   package init(
     _ range: KeyRange, _ filter: KeyFilter = KeyFilter(), on etcd: any Etcd, at revision: Int64 = 0,
     keysOnly: Bool = false, firstLimit: Int? = nil, afterCompaction: (@Sendable () -> Void)? = nil

@@ -9,9 +9,9 @@ import EtcdAPI
 package struct KeyLookup {
   /// Groups up to this size are not scanned, because reading their keys individually takes only two round trips.
   static let unscannedGroupMax = 256
-  /// The scan may read this much for each key of the group. A request for one key costs about as much.
+  /// The bytes that the scan may read for each key of the group. A request for one key costs about as much.
   private static let bytesPerKey = 4096
-  /// The unrelated data to read before jumping ahead. It exceeds one value, since a jump costs a few round trips.
+  /// The unrelated bytes to read before a jump ahead. A jump costs a few round trips, so no single value causes one.
   private static let bytesBeforeJump = 1536 << 10
   /// The approximate size of a pair without its key and value, in bytes.
   private static let pairOverhead = 64

@@ -60,7 +60,7 @@ package struct KeyPattern: Sendable {
   /// A pattern that matches from the first byte, even if that is not a slash.
   ///
   /// - Parameters:
-  ///   - directory: is matched literally if the text begins with it.
+  ///   - directory: a prefix of `text` in which wildcards have no special meaning; ignored if `text` lacks it.
   ///   - crossesSlashes: lets wildcards match slashes too, as in Redis.
   package init(wholeKey text: [UInt8], in directory: [UInt8] = [], crossesSlashes: Bool = false) {
     let literal = text.starts(with: directory) ? directory : []
@@ -107,7 +107,7 @@ package struct KeyPattern: Sendable {
     return slashes >= segments - 1 && matchesWhole(key[start...])
   }
 
-  /// The outermost directory of a key that matches, with its slash, or else the key if it matches.
+  /// Returns the key's outermost matching directory, with its slash. If there is none, returns the key if it matches.
   package func match(in key: Data) -> Data? {
     // Omit a directory's slash unless the pattern ends in one. Otherwise `/tmp/*` would match `/tmp/` itself.
     let end = key.withUnsafeBytes { [endsInSlash] bytes in

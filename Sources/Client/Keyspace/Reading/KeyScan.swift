@@ -27,8 +27,8 @@ package struct KeyScan {
     var keysInPage = 12_500
     var pagesAtOnce = 4
     var bytesAtOnce = 8 << 20
-    /// A link is fast if it has carried `trialBytes` at this rate. On a slower one, other calls would time out behind
-    /// `bytesAtOnce`.
+    /// A link counts as fast once it has carried `trialBytes` at this rate. On a slower link, other calls would time
+    /// out while `bytesAtOnce` are in flight.
     var bytesPerSecond = 4 << 20
     var trialBytes = 1 << 20
     /// A page of this size is accepted, whatever was expected.
@@ -66,7 +66,7 @@ package struct KeyScan {
   private var pending: ArraySlice<KeyValue> = []
   private var request = RangeRequest()
   private var pace = Pace()
-  /// Set after a timeout. It reads single-key pages, which can't be made smaller, for as long as bytes keep arriving.
+  /// Set after a timeout. A single-key page can't be made smaller, so this reader waits as long as bytes keep arriving.
   private var slowLinkReader: (any RemoteReader)?
   /// The average size of a key and its value in the last page.
   private var bytesPerKey = 1
@@ -85,8 +85,8 @@ package struct KeyScan {
   /// - Parameters:
   ///   - revision: 0 for the newest.
   ///   - firstLimit: the size of the first page, if the caller expects that many keys.
-  ///   - afterCompaction: lets a scan of the newest revision continue at a later one if its own is compacted, and is
-  ///     called then.
+  ///   - afterCompaction: if set, a scan of the newest revision survives a compaction even if unread keys have changed.
+  ///     It calls this closure, and continues at a later revision.
   package init(
     _ range: KeyRange, on etcd: any Etcd, at revision: Int64 = 0, keysOnly: Bool = false, firstLimit: Int? = nil,
     afterCompaction: (@Sendable () -> Void)? = nil
@@ -173,6 +173,7 @@ package struct KeyScan {
       request.revision = revision
     }
     if !response.kvs.isEmpty { bytesPerKey = size / response.kvs.count }
+    // Size the next page for the link's speed, with at most eight times as many keys as this page.
     if response.more || size > pace.bytes {
       pace.learn(that: size, took: time)
       let isGrowthPaused = returnedCount + response.kvs.count < growthResumesAt
@@ -184,7 +185,7 @@ package struct KeyScan {
     return response.kvs
   }
 
-  /// The number of keys that the range of a page should have.
+  /// The number of keys to aim for in a page's range: 4/5 of a bulk page, or else all of the largest ordinary page.
   private var targetKeysInRange: Int {
     if etcd.isKine { return Kine.reach }
     let fitting = keysInBulkPage.map { $0 * 4 / 5 } ?? Pace.bounds.upperBound / bytesPerKey
@@ -200,6 +201,7 @@ package struct KeyScan {
     request.limit > 1 ? max(limits.bytesInAnyPage, 2 * Int(request.limit) * bytesPerKey) : nil
   }
 
+  /// True if the page can be made smaller, or if a single-key page has yet to be tried with `slowLinkReader`.
   private var canAdaptToSlowLink: Bool {
     request.limit > 1 || (request.limit == 1 && slowLinkReader == nil && etcd.remoteReader != nil)
   }
@@ -225,7 +227,8 @@ package struct KeyScan {
           request.revision = later
         } else if request.limit > 1, error.isTooLarge {
           if await retryAsLargePage() { return nil }
-          // Pause the growth, except after a remote scan's first page: its later pages can be taken in parts.
+          // Keep the next pages small. That is unnecessary if a remote scan's first page was too large, because its
+          // later pages can be decoded in parts.
           if header != nil || etcd.remoteReader == nil { growthResumesAt = returnedCount + Int(request.limit) }
           request.limit = max(1, request.limit / 16)
         } else if canAdaptToSlowLink, await etcd.suggestsSmallerRead(after: error) {
@@ -278,6 +281,7 @@ package struct KeyScan {
     page.firstKey = page.firstKey ?? part.kvs.first?.key
     page.keyCount += part.kvs.count
     page.size += Self.size(of: part)
+    // Skip a part without keys if more keys follow, because `move` would take it for the end of the range.
     if !part.kvs.isEmpty || !part.more { ranges.move(past: part, reach: targetKeysInRange) }
     if !part.hasHeader {  // Only the last part has a header.
       largePage = page
@@ -294,6 +298,7 @@ package struct KeyScan {
 
   // MARK: On a fast link
 
+  /// Switches to streaming or prefetching if the link has proved fast, and more than one page is left.
   private mutating func endTrialIfFast() async {
     guard case .trial(let bytes, let time) = mode, largePage == nil, bytes >= limits.trialBytes,
       Double(bytes) >= Double(limits.bytesPerSecond) * (time / .seconds(1)), count - returnedCount > request.limit
@@ -314,7 +319,8 @@ package struct KeyScan {
     return part.kvs
   }
 
-  /// The size of a bulk page; nil unless values are so large that it carries more than several ordinary pages.
+  /// The number of keys in a bulk page. Nil unless the scan is prefetching, and the values are so large that a bulk
+  /// page carries more than several ordinary pages.
   private var keysInBulkPage: Int? {
     guard case .prefetching = mode, limits.keysInPage * bytesPerKey >= limits.bytesInBulkPage / 2 else { return nil }
     return max(1, min(limits.bytesInBulkPage / bytesPerKey, limits.keysInPage))
@@ -348,7 +354,7 @@ package struct KeyScan {
     }
   }
 
-  /// The link may have become slow, or the values large, so the pages begin small again.
+  /// Continues with one page at a time. The pages begin small again, as the link may be slow or the values large.
   private mutating func fallBackToSinglePages() {
     mode = .singlePages
     pace = Pace()

@@ -17,7 +17,7 @@ struct LikelyNeighbours {
   private let name: [UInt8]
   /// Where the name differs from the previous entry.
   private let firstDifference: Int
-  /// The positions of the final digits, from right to left. Empty unless the directories seem to be numbered.
+  /// The positions of the final digits, right to left. Empty unless the name seems numbered like the previous entry.
   private let digitPositions: [Int]
 
   /// - Parameter sharedLength: the length of the prefix shared with the previous entry; nil if there is no such entry.

@@ -32,10 +32,10 @@ struct PageRanges {
   private var guess: Guess?
   /// The ranges after ``next`` that ``upcoming(_:)`` has returned, in order. The first need not adjoin ``next``.
   private var prefetched: [(start: Data, guess: Guess)] = []
-  /// The guess whose step ``upcoming(_:)`` repeats: the newest one, provided that the one before it found keys.
+  /// The newest guess, whose step ``upcoming(_:)`` repeats. It is set only if the range before that guess had keys.
   private var extrapolatedGuess: Guess?
   private var lastKey: [UInt8] = []
-  /// The positions at which keys were seen to differ.
+  /// The byte positions at which two keys were seen to first differ.
   private var forks: Set<Int> = []
   private var alphabets = Alphabets()
   /// How many bytes to drop from the prefix if no fork is known. It doubles while no keys are found.
@@ -53,6 +53,7 @@ struct PageRanges {
 
   /// Returns up to `count` ranges for prefetching, starting with ``next``. Each will become ``next`` in turn.
   mutating func upcoming(_ count: Int) -> [KeyRange] {
+    // Repeat the step from the end of the last range, while that end stops at the stepped byte and the ranges advance.
     while prefetched.count < count - 1, let extrapolatedGuess, let from = prefetched.last?.guess.end ?? guess?.end,
       from.count == extrapolatedGuess.position + 1, let following = makeGuess(from: from, step: extrapolatedGuess.step),
       from.lexicographicallyPrecedes(following.end)
@@ -84,6 +85,7 @@ struct PageRanges {
     guard first.lexicographicallyPrecedes(lastKey), total - keyCount > 2 * reach else { return }
     extrapolatedGuess = nil
     let fork = Self.sharedLength(first, lastKey)
+    // Count the steps by which the differing byte grew within this page, and scale them up to `reach` keys.
     let stepsInPage = alphabets[fork].count { $0 <= lastKey[fork] && (fork == first.count || $0 > first[fork]) }
     let closer = makeGuess(afterLastKeyAt: fork, step: stepsInPage * reach / keyCount)
     if let closer, next.contains(closer.end) { guess = closer }
@@ -97,7 +99,7 @@ struct PageRanges {
     let endsAtSteppedByte = start.count == passed.position + 1
     if endsAtSteppedByte {
       if passed.keyCount == 0 {
-        guess = makeGuess(toEndOf: start.dropLast())
+        guess = makeGuess(toEndOf: start.dropLast())  // The range was empty, so take the rest of its prefix.
       } else {
         guess = makeGuess(from: start, step: passed.step * reach / passed.keyCount)
         extrapolatedGuess = guess
@@ -112,6 +114,7 @@ struct PageRanges {
         backtrackLength *= 2
       }
     }
+    // Use the first prefetched range if it starts here. Otherwise end the next range where that range starts.
     guard let firstPrefetched = prefetched.first else { return }
     if firstPrefetched.start == start {
       guess = prefetched.removeFirst().guess
@@ -132,7 +135,8 @@ struct PageRanges {
     ifWithinWhole(Guess(end: KeyRange.end(ofPrefix: Data(prefix)), position: prefix.count))
   }
 
-  /// Adds `step` to the last byte, with carry. The carry stops at the first position at which keys differ.
+  /// Adds `step` to the last byte, as in a number whose digits are the bytes expected at each position. The carry stops
+  /// at the first position at which keys differ.
   private func makeGuess(from bytes: [Int], step: Int) -> Guess? {
     let step = min(max(1, step), 1 << 16)
     let firstFork = forks.min() ?? .max
@@ -169,7 +173,7 @@ private struct Alphabets {
   /// The expected bytes in ascending order; all 256 at a position where none has been seen.
   subscript(position: Int) -> [UInt8] { position < seen.count ? seen[position].sorted() : Array(0...0xff) }
 
-  /// Looks at a sample of the keys, up to a little after the position at which they differ.
+  /// Records the bytes of about 32 keys of the page, up to a little after `fork`, the position at which they differ.
   mutating func learn(from page: [KeyValue], near fork: Int) {
     for index in Array(stride(from: 0, to: page.count, by: 1 + page.count / 32)) + [page.count - 1] {
       for (position, byte) in page[index].key.prefix(min(fork + 4, 256)).enumerated() {

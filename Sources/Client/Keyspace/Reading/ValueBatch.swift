@@ -4,7 +4,7 @@ import EtcdAPI
 /// Chooses how many values to read at once. The count starts small, and then adapts to the size of the values.
 package struct ValueBatch {
   private static let bounds = 16...4096
-  private static let bytes = 1 << 20
+  private static let bytes = 1 << 20  // The target size of a batch. The count grows at most fourfold at a time.
 
   package private(set) var count = bounds.lowerBound
 

@@ -33,7 +33,7 @@ package struct GuardedWrites: Sendable {
   init(of overlay: inout Overlay, rights: Rights) async throws(EtcdError) {
     start = overlay.start
     mayNest = !rights.isUnknown  // Nest only with known rights, because older releases don't check nested requests.
-    // Skip keys that were created and deleted again. Deleting a key loads it, so `old` is reliable here.
+    // Skip keys that were created and deleted again. Their `old` is reliable, as a deletion loads the stored key.
     operations = overlay.changes.filter { $0.old != nil || $0.new != nil }.map(\.operation)
     let ranges = Self.merged(overlay.reads)
     try await overlay.load(ranges.filter(\.isSingleKey).map(\.key))

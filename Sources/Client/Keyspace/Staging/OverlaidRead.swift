@@ -20,6 +20,7 @@ struct OverlaidRead: Sendable {
     read.serializable = false
     let isOverlaid = !own.isEmpty || !hidden.isEmpty
     if isOverlaid {
+      // Request extra keys to make up for the hidden ones, and the values if they are needed to sort the merged keys.
       read.limit = request.limit > 0 ? request.limit + Int64(hidden.count) : 0
       if request.sortTarget == .value { read.keysOnly = false }
     }

@@ -13,7 +13,7 @@ struct Overlay: Sendable {
     var revision: Int64
     /// The new pair; nil for a deletion. Its `createRevision` and `version` reflect only the overlay's writes.
     var kv: KeyValue?
-    /// True if the key has been deleted since the start, so that the store's creation and version don't count.
+    /// True if the key has been deleted since `start`, so that its stored `createRevision` and `version` don't apply.
     var wasDeleted: Bool
   }
 
@@ -134,7 +134,7 @@ struct Overlay: Sendable {
     }
     if !written.isEmpty { header.revision += 1 }
     response.header = header
-    response.responses = response.flattenedResponses
+    response.responses = response.flattenedResponses  // This gives each put and deletion its header.
     return response
   }
 
@@ -144,7 +144,7 @@ struct Overlay: Sendable {
     case .requestRange(let request):
       let read = try await prepare(request)
       result.responseRange = try await read.run()
-      if read.baseRevision == start { recordRead(request.range) }
+      if read.baseRevision == start { recordRead(request.range) }  // A read of an older revision can't conflict.
     case .requestPut(let request):
       let needsOld = request.ignoreValue || request.ignoreLease
       let old = needsOld || request.prevKv ? try await pairs(in: KeyRange(key: request.key)).first : nil

@@ -36,6 +36,7 @@ enum Rights: Sendable {
     guard conditions.allSatisfy({ readable.cover($0.range) }) else {
       throw Self.refusal(of: user, "reading a key that the transaction must check before it writes")
     }
+    // Let an empty key pass, because it is rejected later with a more specific error.
     guard operations.compactMap(\.writtenRange).allSatisfy({ $0.key.isEmpty || writable.cover($0) }) else {
       throw Self.refusal(of: user, "this write")
     }
@@ -55,8 +56,9 @@ enum Rights: Sendable {
         if keys.allSatisfy({ writable.cover(KeyRange(key: $0)) }) { continue }
       } catch {
         guard error.code == .permissionDenied else { throw error }
-        // The lease has an unreadable key. If the user has write-only ranges, it may be in one: let the server decide.
-        guard writable.allSatisfy(readable.cover) else { continue }
+        // The lease has an unreadable key. If that key may be in a write-only range, let the server decide.
+        let hasWriteOnlyRanges = !writable.allSatisfy(readable.cover)
+        if hasWriteOnlyRanges { continue }
       }
       throw Self.refusal(of: user, "writing every key that is attached to lease \(String(lease, radix: 16))")
     }

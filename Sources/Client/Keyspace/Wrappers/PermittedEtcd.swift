@@ -76,9 +76,7 @@ extension Etcd {
 
   func permissions(of user: String) async throws(EtcdError) -> [AuthPermission] {
     let names = try await userGet(.with { $0.name = user }).roles
-    if names.contains("root") {
-      return [AuthPermission(.all) { $0.permType = .readwrite }]
-    }
+    if names.contains("root") { return [AuthPermission(.all) { $0.permType = .readwrite }] }
     let roles = try await askAll(orFail: names) { name async throws(EtcdError) in
       try await roleGet(.with { $0.role = name })
     }

@@ -2,7 +2,7 @@ import Essentials
 import EtcdAPI
 
 /// The writes that a command plans to make. The same set is shown by a dry run, counted for a confirmation prompt, and
-/// written by ``ChangeWriter``. Its steps are computed as they are needed, so it can have any size.
+/// written by ``ChangeWriter``. It is a sequence of ``Step``s that are computed on demand, so it can have any size.
 package struct ChangeSet: Sendable {
   /// Changes that happen together or not at all, such as the two halves of a move.
   package struct Step: Sendable {

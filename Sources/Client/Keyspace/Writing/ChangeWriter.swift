@@ -1,8 +1,8 @@
 import Essentials
 import EtcdAPI
 
-/// Writes the steps of a change set: in one transaction if they fit, otherwise in batches that shrink to the limits of
-/// the server, a proxy and the link. Its counts stay accurate after any failure.
+/// Writes the steps (atomic groups of changes) of a ``ChangeSet``: in one transaction if they fit, otherwise in batches
+/// that shrink to the limits of the server, a proxy and the link. Its counts stay accurate after any failure.
 package struct ChangeWriter: Sendable {
   /// A condition didn't hold.
   package struct Conflict: Error {
@@ -93,7 +93,7 @@ package struct ChangeWriter: Sendable {
       try await flush()
     }
     pending.add(step)
-    // The steps' first keys usually form one ascending run, and their second keys another.
+    // Keep a run for each position in a step, because the keys at one position usually ascend from step to step.
     for (index, change) in step.changes.enumerated() { pendingKeys.insert(change.key, inRun: index) }
   }
 
@@ -118,7 +118,7 @@ package struct ChangeWriter: Sendable {
   private func takeBatches(from steps: inout ArraySlice<ChangeSet.Step>) -> [Batch] {
     var batches: [Batch] = []
     var room = pace.bytes
-    // One batch may fail while the others succeed, so final steps don't travel with earlier ones.
+    // Send `isFinal` steps apart from earlier ones, because one batch may fail while the others succeed.
     let isFinal = steps.first?.isFinal
     let batchesMax = writtenCount == 0 ? 1 : Self.transactionsMax
     while batches.count < batchesMax, room > 0, let first = steps.first, first.isFinal == isFinal {
@@ -183,7 +183,7 @@ package struct ChangeWriter: Sendable {
 private struct BatchKeys {
   private var hashed: KeySet = []
   private var unhashed: [Data] = []
-  private var runs: [(least: Data, greatest: Data)] = []
+  private var runs: [(least: Data, greatest: Data)] = []  // A key outside all these bounds is not in the set.
 
   /// - Parameter run: the index of an existing run, or the next unused index.
   mutating func insert(_ key: Data, inRun run: Int) {

@@ -2,7 +2,8 @@ import Essentials
 import EtcdAPI
 import Synchronization
 
-/// The commands of a session that have changed the cluster, and that have not been undone.
+/// The commands of a session that have changed the cluster, and that have not been undone. One typed line may run
+/// several commands, which `undo` can revert together.
 package final class Journal: Sendable {
   /// At least this many commands are remembered.
   package static let depth = 1000
@@ -148,8 +149,6 @@ package final class Journal: Sendable {
     }
   }
 
-  /// The revision that wrote this value, not counting `undo`.
-  package func origin(of kv: KeyValue) -> Int64 {
-    state.withLock { $0.origin(of: kv) }
-  }
+  /// The revision that first wrote this value. For a value that `undo` restored, it is that of the original write.
+  package func origin(of kv: KeyValue) -> Int64 { state.withLock { $0.origin(of: kv) } }
 }

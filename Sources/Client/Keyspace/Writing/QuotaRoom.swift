@@ -3,14 +3,13 @@ import GoText
 
 /// The space that is left below a cluster's quota.
 ///
-/// etcd judges a transaction by its ``PutRequest/quotaCost``, which is many times what small keys take. If the cost
-/// doesn't fit, etcd raises NOSPACE, and refuses the puts of all clients. So a large transaction is measured before it
-/// is sent.
+/// etcd estimates a transaction's size by its ``PutRequest/quotaCost``, which is many times what small keys take. If
+/// the cost doesn't fit, etcd raises NOSPACE and refuses the puts of all clients. So large writes are checked first.
 struct QuotaRoom: Sendable {
   /// Writes up to this cost are not checked: they exceed the quota only if the database is practically full anyway.
   private static let smallCost: Int64 = 64 << 10
 
-  /// The cost that may be sent before asking again; nil until the first query.
+  /// The cost that may be sent before the server is asked for its free space again; nil until the first query.
   private var allowance: Int64?
   private var quota: Int64?
 
@@ -29,7 +28,7 @@ struct QuotaRoom: Sendable {
   mutating func take(from operations: ArraySlice<RequestOp>, on etcd: any Etcd) async -> Int {
     let costs = operations.map(\.quotaCost)
     // Check even a small batch if it has deletions, because during NOSPACE they succeed only if sent without puts.
-    let hasDeletions = costs.contains(0)
+    let hasDeletions = costs.contains(0)  // Deletions cost nothing.
     let initialAllowance = hasDeletions ? 0 : Self.smallCost
     if costs.count > 1, costs.reduce(0, +) > (allowance ?? initialAllowance) {
       // Use only half of the space, because the size that etcd reports lags behind its writes.

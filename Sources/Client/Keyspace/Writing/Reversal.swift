@@ -25,15 +25,15 @@ package struct Reversal: Sendable {
     var now: KeyValue?
   }
 
-  /// The number of saved keys whose current state is read at once.
+  /// The number of keys of a deleted range whose current state is read at once, if the journal has saved the range.
   private static let pageSize = 2000
 
   private let commits: [RecordedWrite.Commit]
   private let revisions: Set<Int64>
-  /// For the writes of several commands: the revisions at which they deleted single keys and ranges, the newest first.
+  /// The revisions that deleted single keys and ranges, newest first. Empty unless the write joins several commands.
   private var deletions: KeyMap<[Int64]> = [:]
   private var rangeDeletions: [(range: KeyRange, revision: Int64)] = []
-  private let saved: [Int64: KeyMap<KeyValue>]
+  private let saved: [Int64: KeyMap<KeyValue>]  // The journal's copies of the previous values, by commit revision.
   private let journal: Journal
   private let etcd: any Etcd
   private let isPartial: Bool
@@ -128,8 +128,9 @@ package struct Reversal: Sendable {
   }
 
   private func read(_ keys: [Data], at revision: Int64, isPut: Bool) async throws(EtcdError) -> [WrittenKey] {
-    let sides = try await askAll(orFail: [true, false]) { isBefore async throws(EtcdError) in
-      try await isBefore ? pairs(of: keys, before: revision) : etcd.pairs(of: keys)
+    enum Side { case before, now }
+    let sides = try await askAll(orFail: [Side.before, Side.now]) { side async throws(EtcdError) in
+      try await side == Side.before ? pairs(of: keys, before: revision) : etcd.pairs(of: keys)
     }
     let (before, now) = (sides[0], sides[1])
     return keys.map { WrittenKey(key: $0, revision: revision, isPut: isPut, before: before[$0], now: now[$0]) }
@@ -152,15 +153,18 @@ package struct Reversal: Sendable {
       revision = earlierWrite
     }
     let change = KeyChange(key: key, old: written.now, new: before)
-    let expectedOrigin = written.isPut ? written.revision : nil  // A deleted key must still be absent.
+    // An untouched key is still absent after a deletion, or still has the value of the command's put. A value's origin
+    // is the revision that first wrote it, even if `undo` has restored the value since.
+    let expectedOrigin = written.isPut ? written.revision : nil
     let isUntouched = written.now.map(journal.origin) == expectedOrigin
-    // There is nothing to undo if another client has restored the key, or if it was created and deleted again.
-    if change.isNone, !isUntouched || before == nil { return ChangeSet.Step() }
+    let wasRestoredByAnotherClient = change.isNone && !isUntouched
+    let wasCreatedAndDeleted = change.isNone && before == nil
+    if wasRestoredByAnotherClient || wasCreatedAndDeleted { return ChangeSet.Step() }  // There is nothing to undo.
     if isUntouched, try await leases.contains(before?.lease ?? 0) { return .guarded(change) }
     if isPartial { return ChangeSet.Step(remark: .leftOut(key)) }
     if isUntouched { throw Refusal(key: key, reason: .leaseEnded) }
     if written.now != nil { throw Refusal(key: key, reason: .changed) }
-    // The key is gone: expired if its lease has ended, otherwise deleted. A lease lost to compaction counts as none.
+    // The key is gone. It has expired if its lease has ended. If a compaction hides the lease, assume a deletion.
     let lease = try await etcd.readablePair(key, at: written.revision)?.lease ?? 0
     let reason: Refusal.Reason = try await leases.contains(lease) ? .deleted : .expired
     throw Refusal(key: key, reason: reason)

@@ -3,7 +3,7 @@ import EtcdAPI
 
 /// A condition that a key must meet to be written.
 package enum WriteCondition {
-  /// Last modified at this revision; 0 if the key must not exist.
+  /// The key was last modified at this revision. Revision 0 means that the key must not exist.
   case modified(Int64)
   case exists
   case value(Data)
@@ -27,7 +27,7 @@ package enum WriteCondition {
   }
 }
 
-/// The result of a conditional write. If it was refused, contains the current key, if it exists.
+/// The result of a conditional write. In a refusal, `current` is the key as it is now, or nil if it doesn't exist.
 package enum WriteOutcome<Response> {
   case done(Response)
   case refused(current: KeyValue?, revision: Int64)

@@ -5,14 +5,14 @@ import EtcdAPI
 /// time, so that nothing is written after a failure. A refused transaction is halved repeatedly to isolate the write
 /// that causes the refusal.
 package struct WriteQueue: Sendable {
-  /// A larger transaction would keep the server's other clients waiting.
+  /// The maximum number of writes in a batch. A larger transaction would keep the server's other clients waiting.
   private static let countMax = 2048
 
   private var operations: ArraySlice<RequestOp> = []
   private var keys: KeySet = []
   private var size = 0
   private var limits = TransactionLimits()
-  /// The number of writes to try next.
+  /// The maximum number of writes to send next. It shrinks after a refusal, and doubles after a success.
   private var window = countMax
   /// Whether the client may write all keys. Asked again for each batch, as a script can change its user or the roles.
   private var hasAllRights: Bool?
@@ -55,7 +55,7 @@ package struct WriteQueue: Sendable {
       let result = await uncancelledOutcome { () async throws(EtcdError) in try await Self.send(batch, limit, etcd) }
       switch result {
       case .failure(let error) where batch.count > 1 && error.isRefusal:
-        // Cap the count that `shrink` halves, because half of a nested batch could still exceed `limit`.
+        // Pass at most `limit` as the count to halve, because half of a nested batch could still exceed `limit`.
         limits.shrink(after: error, operations: min(limit, batch.count), bytes: size)
         if !error.is(.tooManyOps) { window = batch.count / 2 }
         continue
@@ -74,6 +74,7 @@ package struct WriteQueue: Sendable {
   /// ``Rights``), so for a restricted user, only writes that every release checks are batched.
   private mutating func nextCount(on etcd: any Etcd) async -> Int {
     let limit = limits.operations
+    // Every release checks a deletion, and a put without `prevKv` whose lease, if any, is known to be permitted.
     let serverChecked = operations.prefix(limit).prefix { operation in
       guard let put = operation.put else { return true }
       return !put.prevKv && (put.lease == 0 || permittedLeases.contains(put.lease))
@@ -83,7 +84,8 @@ package struct WriteQueue: Sendable {
       let rights = try? await Rights(of: nil, on: etcd)
       if case .all? = rights { hasAllRights = true } else { hasAllRights = false }
     }
-    // Nesting allows limit/2 groups of limit/2 writes. Reserve two: the first put stays ungrouped, and splits a group.
+    // A nested transaction holds limit/2 groups of limit/2 writes. Subtract two groups: the first put stays at the top
+    // level, where it takes the place of one group and may split another in two.
     let nestedCapacity = max(limit, (limit / 2 - 2) * (limit / 2))
     let batchMax = min(window, hasAllRights == true ? nestedCapacity : serverCheckedCount)
     return await quotaRoom.take(from: operations.prefix(batchMax), on: etcd)
@@ -115,7 +117,7 @@ extension RequestOp {
 }
 
 extension RecordedWrite {
-  /// One write of a queue, for `undo`. Nil if it has changed nothing.
+  /// Records one write of a queue for `undo`. Returns nil if the write has changed nothing.
   ///
   /// - Parameter response: nil if no answer came.
   package init?(title: String, of operation: RequestOp, _ response: ResponseOp?) {

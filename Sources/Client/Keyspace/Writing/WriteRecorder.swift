@@ -3,7 +3,8 @@ import EtcdAPI
 import SwiftProtobuf
 import Synchronization
 
-/// The writes of one command. The previous values are in the store's history, and may have been copied from there.
+/// The writes of one command, as the session's ``Journal`` keeps them for `undo`. The values that they replaced are in
+/// etcd's history, from which the journal may have copied them into `previousValues`.
 package struct RecordedWrite: Sendable {
   /// The writes of one revision.
   package struct Commit: Sendable {
@@ -13,7 +14,7 @@ package struct RecordedWrite: Sendable {
     private(set) var firstValueHash: Int?
     var deletions = KeyList()
     var deletedRanges: [KeyRange] = []
-    /// The previous values, if the response had them all.
+    /// The values that this commit replaced; nil unless the response contained all of them.
     package internal(set) var replaced: [KeyValue]?
 
     mutating func add(_ request: PutRequest) {
@@ -85,7 +86,7 @@ package final class WriteRecorder: EtcdWrapper {
 
   /// - Parameters:
   ///   - isReversible: true if restoring the keys undoes the command.
-  ///   - keepsValues: true if the journal will save the previous values, so that it need not read them again.
+  ///   - keepsValues: whether to keep previous values from responses, so that the journal needn't read them again.
   package init(_ base: any Etcd, title: String, isReversible: Bool, keepsValues: Bool = false) {
     self.keepsValues = keepsValues
     self.base = base
@@ -93,7 +94,7 @@ package final class WriteRecorder: EtcdWrapper {
     recorded = Mutex(RecordedWrite(title: title, mayHaveChangedKeys: isReversible))
   }
 
-  /// Nil if it is certain that nothing was written.
+  /// The writes recorded so far; nil if it is certain that nothing was written.
   package var write: RecordedWrite? { recorded.withLock { $0.commits.isEmpty && $0.obstacle == nil ? nil : $0 } }
 
   package var isInterrupted: Bool { recorded.withLock { $0.isInterrupted } }
@@ -126,6 +127,7 @@ package final class WriteRecorder: EtcdWrapper {
     return response
   }
 
+  /// Records that the request's outcome is unknown, unless the server has refused it. Returns `error` unchanged.
   private func recordFailure(_ error: EtcdError, for request: some Message) -> EtcdError {
     if !error.isRefusal {
       let changesKeys =

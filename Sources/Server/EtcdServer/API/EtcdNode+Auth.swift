@@ -42,7 +42,8 @@ extension EtcdNode {
     }
   }
 
-  /// Proposes a login. With simple tokens, it is written to the log twice; ``SimpleTokens`` explains why.
+  /// Proposes a login. With simple tokens, the login is written to the log twice, so that all etcd releases accept the
+  /// same token; see ``SimpleTokens``.
   private func propose(_ login: InternalAuthenticateRequest, then: @escaping Completion<ApplyResult>) {
     if duties.withLock({ $0.isReadOnly }) {  // The log can't be written, so issue a token for this member only.
       return then(.success(.authenticate(.with { $0.token = stateMachine.issueLocalToken(for: login) })))

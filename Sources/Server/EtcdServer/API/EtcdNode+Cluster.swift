@@ -97,7 +97,7 @@ extension EtcdNode {
       }
       then(result)
     }
-    // Catch up first, because the learner may have just been added through another member.
+    // Wait for an up-to-date state, because the learner may have just been added through another member.
     whenCurrent(or: countAndComplete) { [self] in
       proposeChange(.init(promoting: request.id), by: caller, then: countAndComplete) {
         state, changeCheck throws(EtcdError) in
@@ -134,7 +134,7 @@ extension EtcdNode {
       ) { [links] in links?.connectedTime(of: $0) }
       try check(state, changeCheck)
       if links == nil {
-        // A standalone node refuses every change. Try it on a copy first, so that an invalid one gets its own error.
+        // A standalone node refuses every change. Apply it to a copy first, so an invalid change gets etcd's error.
         _ = try state.apply(.membership(change), by: caller).reply.get()
         throw Self.standaloneNodeError
       }
@@ -166,7 +166,7 @@ extension EtcdNode {
 
 extension Member {
   /// A member to be added.
-  /// - Parameter salt: makes its ID differ from that of an earlier member with the same URLs. etcd uses the time.
+  /// - Parameter salt: makes the ID differ from that of an earlier member with the same URLs. etcd salts with the time.
   fileprivate init(joiningAt peerURLs: [String], isLearner: Bool, salt: UInt64) {
     self.init()
     peerUrls = peerURLs

@@ -120,8 +120,8 @@ extension EtcdNode {
 }
 
 extension RangeRequest {
-  /// Whether answering takes microseconds, however many keys there are: one key, or the first few of a range at the
-  /// current revision.
+  /// Whether answering takes microseconds, however large the store is. That holds for a single key, and for a count or
+  /// up to 100 keys of a range that is read at the current revision, unsorted and unfiltered.
   fileprivate var isCheap: Bool {
     if rangeEnd.isEmpty { return true }
     let isFiltered =
@@ -132,7 +132,7 @@ extension RangeRequest {
 }
 
 extension TxnRequest {
-  /// Whether a read-only transaction accepts a state that isn't the latest.
+  /// Whether every operation is a serializable range, so that the transaction may read a stale state.
   fileprivate var isSerializable: Bool { (success + failure).allSatisfy(\.requestRange.serializable) }
 
   /// The bytes of keys and values.

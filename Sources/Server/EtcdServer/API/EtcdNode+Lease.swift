@@ -70,7 +70,8 @@ extension EtcdNode {
       let response = responseWithTTL(grant.timeToLive)
       let hasCheckpoint = grant.remaining != 0
       guard hasCheckpoint else { return then(.success(response)) }
-      // Clear the lease's checkpoint, or the next leader would go back to the remaining time that was saved there.
+      // Clear the lease's checkpoint by proposing one without a remaining time. Otherwise, the next leader would go
+      // back to the remaining time that was saved before this renewal.
       var checkpoint = LeaseCheckpoint()
       checkpoint.id = id
       var request = LeaseCheckpointRequest()
@@ -103,22 +104,22 @@ extension EtcdNode {
         }
       }
       fill(&response.header)
-      // `state` is set only if the request asks for the lease's keys.
+      // `state` is set only if the request asks for the lease's keys. A granted TTL of 0 means that the lease is gone.
       guard let state, response.grantedTtl > 0 else { return then(.success(response)) }
       let respondWithKeys: @Sendable () -> Void = { [response] in
         var response = response
         response.keys = state.keys(of: request.id)
         then(.success(response))
       }
-      guard state.store.keyCount(of: request.id) > StateMachine.Core.effortLimit else { return respondWithKeys() }
-      runtime.run(on: .reads, respondWithKeys)
+      let hasManyKeys = state.store.keyCount(of: request.id) > StateMachine.Core.effortLimit
+      if hasManyKeys { runtime.run(on: .reads, respondWithKeys) } else { respondWithKeys() }
     }
   }
 
   /// Calls back once this leader's view of a lease is reliable. A follower calls back at once, as it asks the leader.
   ///
-  /// The leader may not have applied the grant yet, because it is newly elected or another member was faster. And if
-  /// its disk or process has hung, a new leader may have revoked the lease.
+  /// The leader's view can be wrong in two ways. It may not have applied the grant yet, because it is newly elected or
+  /// another member applied the grant first. Or its disk or process has hung, and a new leader has revoked the lease.
   private func whenLeaseIsCurrent<Response>(
     of id: Int64, isRenewal: Bool = false, or refused: @escaping Completion<Response>,
     _ then: @escaping @Sendable () -> Void
@@ -127,12 +128,13 @@ extension EtcdNode {
     let timeSinceLastBatch = replicator?.timeSinceLastBatch ?? .zero  // Grows while the Raft loop is stalled.
     let isResponsive = timeSinceLastBatch <= configuration.heartbeatInterval * 3
     if isKnown, isResponsive { return then() }
-    // Allow more time during a long write. This is safe because a new leader takes one election timeout to be elected,
-    // and then extends every lease by another.
+    // Tolerate a stall of two election timeouts while a long write is being applied. This is safe because electing a
+    // new leader takes one election timeout, and the new leader extends every lease by another election timeout.
     if isKnown, timeSinceLastBatch < configuration.electionTimeout * 2, stateMachine.isApplyingLongWrite {
       return then()
     }
-    // Confirm leadership with a linearizable read. That can be slow, so a renewal suspends the expiry meanwhile.
+    // Confirm leadership with a linearizable read. That can be slow, so a renewal first holds the lease, which keeps it
+    // from expiring. No hold is needed if the read won't wait (sole voter, or no log), or the lease has expired.
     guard isRenewal, !stateMachine.commitsAlone, let replicator, stateMachine.holdLease(id) else {
       return whenCurrent(or: refused, then)
     }
@@ -150,7 +152,7 @@ extension EtcdNode {
 }
 
 extension Result where Failure == EtcdError {
-  /// Replaces the error by which etcd's leader reports that a lease is gone. It isn't meant for clients.
+  /// Turns the `leaseNotFound` error of etcd's leader into `response`, because that error isn't meant for clients.
   fileprivate func replacingLeaseNotFound(_ response: Success) -> Self {
     if case .failure(.leaseNotFound) = self { .success(response) } else { self }
   }

@@ -37,8 +37,8 @@ extension EtcdNode {
     }
   }
 
-  /// Returns the checksum of a checkpoint without its log position, like etcd's `Hash` over its backend. It is equal on
-  /// all members that run etch. etcd's differs, because its backend stores leases and users differently.
+  /// Returns the checksum of the backend file that the state would produce, without its log position. It is equal on
+  /// all members that run etch. etcd's `Hash` differs, because etcd's backend stores leases and users differently.
   public func hash(_ request: HashRequest, by caller: Caller, then: @escaping Completion<HashResponse>) {
     let position = LogPosition(index: 0, term: 0)
     answerInBackground(then) { [self] state throws(EtcdError) in
@@ -79,8 +79,8 @@ extension EtcdNode {
     }
   }
 
-  /// Writes a checkpoint, which has no unused pages, once compacted revisions have been removed. The node serves other
-  /// requests meanwhile. As in etcd, the response has no header.
+  /// Waits until compacted revisions have been removed, then writes a checkpoint: a new backend file without unused
+  /// pages. The node serves other requests meanwhile. As in etcd, the response has no header.
   public func defragment(
     _ request: DefragmentRequest, by caller: Caller, then: @escaping Completion<DefragmentResponse>
   ) {
@@ -151,7 +151,7 @@ extension EtcdNode {
     if target != MinorVersion(major: current.major, minor: current.minor - 1) { throw .invalidDowngradeTargetVersion }
   }
 
-  /// Begins to send the state as it is now.
+  /// Starts the Snapshot RPC: returns a sender for the state as it is now.
   public func openSnapshot(by caller: Caller, then: @escaping Completion<SnapshotSender>) {
     var checkpoint: Checkpoint
     do throws(EtcdError) {

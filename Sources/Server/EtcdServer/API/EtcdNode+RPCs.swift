@@ -94,13 +94,13 @@ extension EtcdNode {
     NodeFunction(RPCs.memberPromote) { node in { node.memberPromote($0, token: token, by: $1, then: $2) } }
   }
 
-  /// Keyed by the type of the request, which differs for each of these RPCs.
+  /// The functions by the type of their request, which differs for each RPC.
   private static let functionsByRequest: [ObjectIdentifier: any AnyNodeFunction] = {
     func key(_ function: some AnyNodeFunction) -> ObjectIdentifier { ObjectIdentifier(type(of: function).Request.self) }
     return Dictionary(uniqueKeysWithValues: functions.map { (key($0), $0) })
   }()
 
-  /// The function that answers an RPC of one request and one response.
+  /// Returns the function that answers a unary RPC.
   public static func function<Request: Message, Response: Message>(
     for rpc: RPC<Request, Response>
   ) -> NodeFunction<Request, Response> {

@@ -16,7 +16,7 @@ extension EtcdNode {
   ///
   /// - Parameters:
   ///   - id: the watch ID in its responses.
-  ///   - batchesRevisions: sends fewer responses to a reader that doesn't keep up.
+  ///   - batchesRevisions: whether to combine several revisions in one response if the reader doesn't keep up.
   public func openWatch(
     _ request: WatchCreateRequest, id: Int64, by caller: Caller, batchesRevisions: Bool = false
   ) throws(EtcdError) -> NodeWatch {

@@ -24,7 +24,7 @@ struct MembershipChangeCheck {
   func checkAdding() throws(EtcdError) {
     guard isStrict else { return }
     let quorum = (voters.count + 1) / 2 + 1
-    // A cluster of one member can always get a second: that is how a restored cluster grows.
+    // Always let a sole voter add a second voter, because that is how a restored cluster grows.
     if voters.count > 1 && startedCount(voters) < quorum { throw notEnoughStarted }
     if voters.count > 1 && healthyVoterCount < quorum { throw notEnoughHealthy }
   }
@@ -54,7 +54,7 @@ struct MembershipChangeCheck {
         remedy: "wait until the learner has caught up with the leader")
     }
     let quorum = (voters.count + 1) / 2 + 1
-    if isStrict && startedCount(voters) + 1 < quorum { throw notEnoughStarted }
+    if isStrict && startedCount(voters) + 1 < quorum { throw notEnoughStarted }  // The learner counts as started.
   }
 
   private var notEnoughStarted: EtcdError {

@@ -7,7 +7,7 @@ import Synchronization
 ///
 /// Call ``poll()`` in a loop. After `.nothing`, wait with ``wake(_:)``; after `.behind`, call ``replay()``.
 ///
-/// A watch that isn't read costs the node next to nothing: see ``WatchTable``.
+/// A watch that isn't read costs the node next to nothing: see ``WatchTable``, which holds the state of all watches.
 public final class NodeWatch: Sendable {
   private let node: EtcdNode
   fileprivate let entry: WatchTable.ID
@@ -34,7 +34,7 @@ public final class NodeWatch: Sendable {
     }
   }
 
-  /// A response, separate from its events, which many watches may share.
+  /// A watch response. Its events are kept in `batch`, apart from the other fields, so that watches can share them.
   public struct Message: Sendable {
     fileprivate var head: WatchResponse
     fileprivate var batch: EventBatch?
@@ -55,7 +55,7 @@ public final class NodeWatch: Sendable {
       head.withEncodedBytes(followedBy: encodedEvents ?? [], body)
     }
 
-    /// The two parts of a message that is too large to copy for each watch; nil for a smaller one.
+    /// The encoded head and events, separately, if the events are too large to copy for each watch; otherwise nil.
     public var encodedParts: (head: [UInt8], events: [UInt8])? {
       guard let batch, batch.byteCount > 64 << 10, let encodedEvents else { return nil }
       return (serialized(head), encodedEvents)
@@ -75,7 +75,7 @@ public final class NodeWatch: Sendable {
     case response(Message)
     /// Nothing to read for now.
     case nothing
-    /// The history or a large revision has to be read first, which may take long: ``NodeWatch/replay()``.
+    /// Call ``NodeWatch/replay()`` first, to read the history or to prepare a large revision. That may take long.
     case behind
     /// The watch was cancelled, its last response has been returned, or the node has stopped.
     case ended
@@ -128,7 +128,7 @@ public final class NodeWatch: Sendable {
     }
   }
 
-  /// Calls `action` once, on any thread, when there may be something to read; at once if there may be now.
+  /// Calls `action` once, on any thread, as soon as there may be something to read, which can be immediately.
   public func wake(_ action: @escaping @Sendable () -> Void) {
     if state.withLock({ !$0.ready.isEmpty || $0.isEnded }) { return action() }
     node.stateMachine.whenWatchIsReady(entry, Waker(action: action))
@@ -206,11 +206,11 @@ public final class NodeWatch: Sendable {
 }
 
 extension EtcdNode {
-  /// The revision up to which all of these watches have delivered everything; nil while one of them has something to
-  /// read, or begins later. A client continues after this revision when its connection breaks.
+  /// The revision up to which all of these watches have delivered every event; nil while one of them has something to
+  /// read, or starts at a future revision. A client resumes after this revision when its connection breaks.
   public func revisionDelivered(to watches: some Collection<NodeWatch>) -> Int64? {
     let revision = stateMachine.revision(deliveredTo: watches.map(\.entry))
-    // Check the watches after the table, so that events on their way from the table to a watch aren't missed.
+    // Check the watches' own queues after the ``WatchTable``, so that events moving between the two aren't missed.
     return watches.allSatisfy(\.isDrained) ? revision : nil
   }
 }

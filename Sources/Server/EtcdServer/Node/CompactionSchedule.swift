@@ -51,7 +51,8 @@ struct CompactionSchedule {
     case .periodic(let period):
       let target = sampledRevisions[0]
       sampledRevisions.append(revision)
-      if sampledRevisions.count > Int(period / interval) + 1 { sampledRevisions.removeFirst() }
+      let samplesPerPeriod = Int(period / interval) + 1  // With this many samples, the first is one period old.
+      if sampledRevisions.count > samplesPerPeriod { sampledRevisions.removeFirst() }
       let compactionInterval = isFirstCompaction ? period : Self.compactionInterval(of: period)
       guard now - lastCompactionTime >= compactionInterval, target != lastCompactedRevision else { return nil }
       isFirstCompaction = false

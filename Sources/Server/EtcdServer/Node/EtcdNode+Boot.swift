@@ -66,7 +66,7 @@ extension EtcdNode {
       in: environment)
   }
 
-  /// Begins to take part in the cluster. Before this call, only `--force-new-cluster` changes an existing directory.
+  /// Begins to take part in the cluster. Until then, only `--force-new-cluster` modifies an existing data directory.
   public func start() throws(EtcdError) {
     try refusePeersWithoutNetwork()
     if let failure = try replicator?.start(with: links) { serveReadOnly(because: failure) }
@@ -75,6 +75,7 @@ extension EtcdNode {
     beginDuties()
   }
 
+  /// Throws if this node has no peer network, unless it is the cluster's only member.
   private func refusePeersWithoutNetwork() throws(EtcdError) {
     let members = stateMachine.membership.members
     guard links == nil, members.map(\.id) != [memberID] else { return }
@@ -120,7 +121,7 @@ extension EtcdNode {
     return node
   }
 
-  /// Creates a node from recovered storage. If that is empty, it also begins the cluster.
+  /// Creates a node from recovered storage. If the storage is empty, also bootstraps a new cluster.
   private static func recover(
     _ configuration: NodeConfiguration, on storage: any Storage, _ recovered: RecoveredState,
     in environment: NodeEnvironment, metrics: NodeMetrics
@@ -136,7 +137,7 @@ extension EtcdNode {
     if configuration.forcesNewCluster { initialEntries += try log.removeOtherMembers() }
     if !initialEntries.isEmpty { try storage.append(initialEntries, hardState: log.hardState) }
 
-    // Entries from before the checkpoint are only needed to catch up other members.
+    // Keep the entries from before the checkpoint (the backend file) only if there can be other members to catch up.
     let catchUpEntries = environment.connect == nil ? [] : log.earlierEntries
     var snapshot = RaftSnapshotMetadata()
     // Use the oldest entry as the snapshot position, because Raft needs the term of the entry before its first one.
@@ -167,7 +168,7 @@ extension EtcdNode {
     return node
   }
 
-  /// Starts everything that runs in the background.
+  /// Starts the background work: lease expiry, compaction, Raft's clock and corruption checks.
   private func beginDuties() {
     if let expiry = stateMachine.expiryToSchedule() { scheduleExpiry(at: expiry) }
     stateMachine.resumeSweep()

@@ -16,8 +16,7 @@ extension EtcdNode {
   }
 
   /// Waits until this member has applied the login that created a token, as etcd does. A client that logs in at one
-  /// member and calls another is often faster than the log. Mostly there is nothing to wait for, and `then` is called
-  /// at once.
+  /// member may call another before the login's entry is applied there. Usually, `then` is called at once.
   public func awaitLogin(of token: String, then: @escaping @Sendable () -> Void) {
     guard case .simple = stateMachine.credentials.tokens, stateMachine.awaitsLogin(of: token.withoutScheme) else {
       return then()

@@ -11,21 +11,22 @@ extension EtcdNode {
   /// The version of a new cluster until all members have reported theirs.
   private static let undecidedVersion = MinorVersion(major: 3, minor: 0)
 
-  /// Raises the cluster version to the lowest version of any member once all are known, for as long as this member
-  /// leads.
+  /// Starts polling the members' versions, which continues while this member leads. Once all versions are known, the
+  /// cluster version is raised to the lowest of them.
   func decideClusterVersion() {
     let wasDeciding = duties.withLock { exchange(&$0.isDecidingVersion, with: true) }
     if !wasDeciding { askForVersions(awaitingAllUntil: now + Self.startTimeout) }
   }
 
   /// Polls the other members once, raises the cluster version if possible, and schedules the next poll.
+  /// - Parameter deadline: the time until which a cluster without a version waits for all members to answer.
   private func askForVersions(awaitingAllUntil deadline: Duration) {
     let membership = stateMachine.membership
     let others = membership.members.map(\.id).filter { $0 != memberID }
     let current = membership.clusterVersion
     let ownVersion = MinorVersion(NodeConfiguration.clusterVersion)!
     guard let links, !others.isEmpty else {
-      // A sole member doesn't raise an existing version: etcd 3.4 can then still open a directory that it wrote.
+      // A sole member only sets a missing version and never raises one, so that etcd 3.4 can reopen its own directory.
       if current.isEmpty { raiseClusterVersion(ownVersion, from: current) }
       if links != nil { askForVersions(after: Self.versionInterval, awaitingAllUntil: deadline) }
       return
@@ -37,7 +38,7 @@ extension EtcdNode {
       if current.isEmpty && !areAllKnown && now < deadline {
         return askForVersions(after: Self.startInterval, awaitingAllUntil: deadline)
       }
-      // Until the version is decided, rule out etcd 3.4 if all members that answered run 3.5 or later.
+      // While the version is undecided, rule out etcd 3.4 if all members that answered run 3.5 or later.
       let isUndecided = current.isEmpty || MinorVersion(current) == Self.undecidedVersion
       if isUndecided && knownVersions.allSatisfy({ $0 >= .etcd35 }) {
         stateMachine.excludeEtcd34()
@@ -76,7 +77,7 @@ extension EtcdNode {
 }
 
 extension StateMachine {
-  /// False once this member knows that none of the others runs etcd 3.4.
+  /// Whether another member may be running etcd 3.4, which can't read some newer log entries.
   /// - Parameter command: a command about to be proposed. If it sets the cluster version, the new version is used.
   func mayHaveEtcd34(with command: LogCommand? = nil) -> Bool {
     let (membership, excludesEtcd34) = versionFacts

@@ -5,13 +5,13 @@ import EtcdState
 extension EtcdNode {
   private typealias Hashes = [(member: UInt64, response: HashKVResponse)]
 
-  /// Compares this member's keys with those of the other members before it joins in: etcd's
+  /// Compares this member's keys with those of the other members before it starts to take part in the cluster: etcd's
   /// `--experimental-initial-corrupt-check`.
   ///
   /// As in etcd, members that are down or don't have this member's revision are ignored. Otherwise, a cluster that has
   /// stopped could never start again.
   ///
-  /// - Throws: names the members whose data differs.
+  /// - Throws: an error that names the members whose data differs.
   public func checkAgainstPeers() async throws(EtcdError) {
     let id = StoredMember.key(of: memberID)
     logger.info(
@@ -41,7 +41,7 @@ extension EtcdNode {
     if let interval = configuration.compactionHashInterval { whileLeading(every: interval) { $0.checkCompactions() } }
   }
 
-  /// Compares the newest hash of a compacted revision that all other members have, too.
+  /// Compares the hashes taken at compactions, newest first, until one differs or all other members have confirmed one.
   private func checkCompactions() {
     let checked = duties.withLock { $0.lastAgreedCompaction }
     let hashes = stateMachine.compactionHashes.filter { $0.revision > checked }
@@ -67,8 +67,8 @@ extension EtcdNode {
     hashKV(HashKVRequest(), by: .root) { [weak self] result in
       guard let self, case .success(let own) = result else { return }
       askForHashes(at: own.header.revision) { [weak self] others in
-        // A follower may have applied entries before the leader. Catch up first, so that the follower isn't mistaken
-        // for being ahead.
+        // A follower may apply entries before the leader does. Wait for an up-to-date state, so that `compare` doesn't
+        // take such a follower for corrupt.
         self?.whenCurrent(or: { (_: Result<Void, EtcdError>) in }) { [weak self] in
           self?.compare(own, with: others)
         }
@@ -87,8 +87,8 @@ extension EtcdNode {
     }
   }
 
-  /// Raises the alarm for each member whose hash differs from the majority's, possibly the leader. If no member
-  /// is outvoted, the alarm has member ID 0, so that no operator replaces the wrong member.
+  /// Raises the CORRUPT alarm for each member whose hash differs from the majority's, which may include the leader. If
+  /// no member is outvoted, raises the alarm for member ID 0, so that no operator replaces the wrong member.
   private func raiseCorruption(own: UInt32, _ comparable: Hashes, ahead: Hashes = [], at revision: Int64) {
     for (member, _) in comparable.filter({ $0.response.hash != own }) + ahead {
       logger.error(
@@ -131,7 +131,7 @@ extension EtcdNode {
     }
   }
 
-  /// Asks a member again for as long as it reports that it is starting.
+  /// Asks a member for its hash, and retries until the deadline while the member reports that it is starting.
   private func askForHash(
     of member: UInt64, at revision: Int64, by links: any PeerLinks, until deadline: Duration,
     then: @escaping @Sendable (Result<HashKVResponse, EtcdError>) -> Void

@@ -14,7 +14,7 @@ extension EtcdNode {
     "{\"etcdserver\":\"\(server)\",\"etcdcluster\":\"\(cluster.isEmpty ? "not_decided" : cluster)\"}"
   }
 
-  /// The database size in bytes: the larger of the last checkpoint's size and the estimated size of the next.
+  /// The database size in bytes: the size of the last backend file written, or the estimate for the next if larger.
   var databaseSize: Int64 {
     max(Int64(replicator?.lastCheckpoint.size ?? 0), stateMachine.databaseSize)
   }

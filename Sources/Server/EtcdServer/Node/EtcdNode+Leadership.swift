@@ -2,7 +2,7 @@ import EtcdAPI
 import EtcdState
 import Raft
 
-/// The state of the member's background duties.
+/// The mutable state of a node's background work, such as its startup, its periodic checks and its failures.
 struct Duties: Sendable {
   var readiness = Readiness()
   /// Whether the cluster version is being determined.

@@ -9,7 +9,7 @@ extension EtcdNode {
   }
 
   private func revokeExpired(_ due: Duration) {
-    // Read the term first: a member that is elected again in a later term gives every lease more time.
+    // Read the term before taking the leases: a re-election in between would extend them, and must void the revocation.
     let term = term.load(ordering: .relaxed)
     let (expired, next) = stateMachine.takeExpiredLeases(due: due)
     if let next { scheduleExpiry(at: next) }

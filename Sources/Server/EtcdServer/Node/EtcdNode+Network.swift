@@ -34,8 +34,8 @@ extension EtcdNode: NetworkNode {
     case .hashKV(let revision):
       var request = HashKVRequest()
       request.revision = revision
-      // Answer from the hashes cached at compactions only if the compaction hash check is enabled. The other corruption
-      // checks need a fresh hash, because they compare only hashes with the current compact revision.
+      // Use the hashes cached at compactions only if the compaction hash check is enabled. The other corruption checks
+      // need a fresh hash, because they ignore a hash whose compact revision differs from the current one.
       hashKV(request, by: .root, usesCache: configuration.compactionHashInterval != nil) {
         then($0.map { .hashKV($0) })
       }

@@ -19,8 +19,8 @@ struct Readiness: Sendable {
 
 extension EtcdNode {
   /// Calls back once the member is ready, as etcd defines it: the cluster has a leader and knows this member's name and
-  /// client URLs, and this member has applied everything that was acknowledged before. So a client that changes to this
-  /// member finds no older data than it has seen.
+  /// client URLs, and this member has applied every write acknowledged before it started. A client that switches to
+  /// this member therefore finds no older data than it has already seen.
   public func whenReady(_ then: @escaping @Sendable () -> Void) {
     let isReady = duties.withLock { duties in
       if duties.readiness.stage == .ready || replicator == nil { return true }
@@ -30,8 +30,8 @@ extension EtcdNode {
     if isReady { then() }
   }
 
-  /// Calls back once clients can connect: when the member is ready, or when its cluster has no leader. Clients can then
-  /// still read and save this member's data, which may be all that is left.
+  /// Calls back once clients can connect: when the member is ready, or when it has found no leader. Without a leader,
+  /// clients can still read and back up this member's data, which may be the last copy.
   public func whenOpenToClients(_ then: @escaping @Sendable () -> Void) {
     let isOpenToClients = duties.withLock { duties in
       if duties.readiness.isOpenToClients || replicator == nil { return true }
@@ -41,8 +41,8 @@ extension EtcdNode {
     if isOpenToClients { then() }
   }
 
-  /// Catches up with the leader, then publishes this member's name if necessary. A member with peers first needs the
-  /// cluster version, which determines the format of that log entry.
+  /// Catches up with the leader, then publishes this member's name if necessary. A member with peers does nothing until
+  /// it knows the cluster version, which determines the format of the log entry that publishes the name.
   func catchUp() {
     guard duties.withLock({ $0.readiness.stage == .behind }) else { return }
     let membership = stateMachine.membership
@@ -109,11 +109,8 @@ extension EtcdNode {
   /// no data yet.
   func openToClientsIfNoLeaderAppears() {
     runtime.after(Self.leaderTimeout) { [weak self] in
-      guard let self, !stateMachine.isClosed, !duties.withLock({ $0.readiness.isOpenToClients })
-      else { return }
-      guard raftStatus.leader == 0, stateMachine.hasTakenPart else {
-        return openToClientsIfNoLeaderAppears()
-      }
+      guard let self, !stateMachine.isClosed, !duties.withLock({ $0.readiness.isOpenToClients }) else { return }
+      guard raftStatus.leader == 0, stateMachine.hasTakenPart else { return openToClientsIfNoLeaderAppears() }
       logger.warning(
         "found no leader; serving only this member's local data",
         metadata: ["local-member-id": "\(StoredMember.key(of: memberID))"])

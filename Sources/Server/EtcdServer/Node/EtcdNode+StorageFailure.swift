@@ -19,7 +19,7 @@ extension EtcdNode: StorageFailureSource {
 
   /// The error for writes if the data directory is gone. Writing to a deleted WAL would succeed, but lose the data.
   var directoryLoss: EtcdError? {
-    // A server uses the result from the last tick, because a hung disk would block the caller's event loop.
+    // A server uses the result of the replicator's periodic check, because a hung disk would block the event loop.
     configuration.isEmbedded ? replicator?.storage.detectDirectoryLoss() : duties.withLock { $0.directoryLoss }
   }
 
@@ -34,7 +34,7 @@ extension EtcdNode: StorageFailureSource {
       ])
   }
 
-  /// The error of a node that has stopped without a database file; nil while it runs.
+  /// The error if the node was closed while its database file was missing and couldn't be written again; else nil.
   public var closingFailure: EtcdError? {
     if let failure = duties.withLock({ $0.failure }), failure.is(.lostDatabase) { failure } else { nil }
   }

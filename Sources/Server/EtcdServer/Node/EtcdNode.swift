@@ -8,7 +8,7 @@ import Synchronization
 /// An etcd node: the member of a cluster, or a single-node cluster.
 ///
 ///     EtcdNode       answers clients and other members, and looks after its cluster
-///       Replicator   makes commands durable and has the cluster agree on them; none in memory
+///       Replicator   makes commands durable and has the cluster agree on them; absent from an in-memory node
 ///         StateMachine   applies them, and answers reads
 ///
 /// Each layer calls only the layers below it. The replicator reports back through ``Replicator/Notice``.
@@ -57,7 +57,7 @@ public final class EtcdNode: Sendable {
     disk = environment.disk
     ended = environment.ended
     term = Atomic(stateMachine.position.term)
-    // As in etcd (pkg/idutil): two bytes of the member ID, five bytes that differ at each start, and a counter byte.
+    // Request IDs as in etcd (pkg/idutil): 2 bytes of the member ID, 5 bytes that differ at each start, and a counter.
     requestIDs = Atomic(identity.nodeID << 48 | (environment.seed & 0xff_ffff_ffff) << 8)
     registerMetrics()
   }
@@ -81,8 +81,8 @@ public final class EtcdNode: Sendable {
 
   // MARK: Writing
 
-  /// Makes a command durable, has the cluster agree on it, applies it, and returns its result. In memory, it is only
-  /// applied.
+  /// Makes a command durable, has the cluster agree on it, applies it, and returns its result. An in-memory node only
+  /// applies the command.
   ///
   /// - Parameter term: when given, the command may be proposed only while this member leads in that term.
   func propose(
@@ -94,13 +94,13 @@ public final class EtcdNode: Sendable {
     }
     guard let replicator else { return proposeInMemory(command, by: caller, then: then) }
     if let directoryLoss {
-      // Logins remain allowed, because a client may need one to save a snapshot.
+      // Refuse writes while the data directory is gone. Allow logins, which a client may need to save a snapshot.
       guard case .authenticate = command else { return then(.failure(directoryLoss)) }
     }
     replicator.submit(Proposal(id: nextID(), command: command, caller: caller, term: term, completion: then))
   }
 
-  /// Applies a short write at once. A long write, and any behind it, is queued so that it can't block an event loop.
+  /// Applies a quick write at once. Queues a slow write, and any write behind it, so that no event loop is blocked.
   private func proposeInMemory(_ command: LogCommand, by caller: Caller, then: @escaping Completion<ApplyResult>) {
     if queuedWrites.load(ordering: .relaxed) == 0, !stateMachine.takesLong(CollectionOfOne(command)) {
       return then(admitAndApplyInMemory(command, by: caller))
@@ -214,7 +214,7 @@ public final class EtcdNode: Sendable {
 
   // MARK: Closing
 
-  /// Drops all pending requests unanswered. Call it after killing the runtime; otherwise they keep the node in memory.
+  /// Drops all pending requests unanswered. Call it after killing the runtime, or the requests keep the node in memory.
   public func abandon() { replicator?.abandon() }
 
   /// Stops the node. A leader transfers its leadership first.
@@ -223,8 +223,8 @@ public final class EtcdNode: Sendable {
     await close(savesCheckpoint: true)
   }
 
-  /// Stops the node without transferring leadership, because its whole cluster is stopping. Writes a checkpoint only if
-  /// the database file is missing, so that the shell exits quickly.
+  /// Stops the node without transferring leadership, because its whole cluster is stopping. Rewrites the database file
+  /// only if it is missing, so that the shell exits quickly.
   public func closeWithCluster() async { await close(savesCheckpoint: false) }
 
   private func close(savesCheckpoint: Bool) async {

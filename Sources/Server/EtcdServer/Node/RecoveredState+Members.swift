@@ -5,13 +5,13 @@ import ProtobufWire
 
 /// Membership changes that a node writes into its log before it starts.
 extension RecoveredState {
-  /// Adds the initial members in the order of their IDs. Each of them writes the same entries, already committed.
+  /// Appends a committed entry for each initial member, in the order of their IDs. All members write the same entries.
   /// - Returns: the new entries.
   mutating func beginCluster(of initialMembers: [Member]) -> [RaftEntry] {
     append(initialMembers.map { RaftConfChange(adding: $0) }, term: 1)
   }
 
-  /// Drops all uncommitted entries, and removes all other members.
+  /// Drops all uncommitted entries, promotes this member if it is a learner, and removes all other members.
   /// - Returns: the new entries.
   mutating func removeOtherMembers() throws(EtcdError) -> [RaftEntry] {
     entries.removeAll { $0.index > hardState.commit }

@@ -34,7 +34,7 @@ public protocol PeerLinks: AnyObject, Sendable {
 public struct SnapshotMessage: Sendable {
   /// A `msgSnap` whose snapshot has metadata and no data.
   public var message: RaftMessage
-  /// The state at the snapshot's position in the log.
+  /// The state at the snapshot's position in the log, which is sent as a backend file.
   public var checkpoint: Checkpoint
   /// Whether the sender also has keys in etcd's v2 store, which the checkpoint lacks.
   var hasV2Keys = false
@@ -55,12 +55,12 @@ public enum PeerQuestion: Sendable {
   case renewLease(Int64)
   /// The remaining time of a lease, which only the leader knows: `/leases/internal`.
   case timeToLive(LeaseTimeToLiveRequest)
-  /// Makes a learner a voter if the leader finds it ready: `/members/promote/ID`. The member that asks has checked its
-  /// caller, but late releases of etcd want to see the caller's token, too.
+  /// Makes a learner a voter if the leader finds it ready: `/members/promote/ID`. The asking member has already checked
+  /// its client's permission, but recent etcd releases also require the client's auth token.
   case promote(UInt64, token: String? = nil)
   /// The hash of all keys at a revision: `/members/hashkv`.
   case hashKV(revision: Int64)
-  /// The members of the cluster: `/members`. Members that are about to join ask this, before they are known here.
+  /// The members of the cluster: `/members`. A joining member asks this, and may still be unknown to the receiver.
   case members
   /// `/version`
   case versions

@@ -9,8 +9,8 @@ extension Replicator.Worker {
   private var metrics: NodeMetrics { stateMachine.metrics }
   private var logger: Logger { stateMachine.logger }
 
-  /// - Parameter mayWait: whether the thread may block on the disk. If not, the first effect that needs the disk is
-  ///   postponed. On an event loop, so is a write that takes long to apply.
+  /// Carries out effects until none is left, or one is postponed because it would hold up an event loop for too long.
+  /// - Parameter mayWait: whether the thread may block on the disk. If not, an effect that needs the disk is postponed.
   mutating func performEffects(mayWait: Bool) {
     while failure == nil, let effect = postponed.take() ?? replica.next() {
       if (!mayWait && effect.mayNeedDisk) || isTooLongForEventLoop(effect) {
@@ -44,7 +44,7 @@ extension Replicator.Worker {
 
   private func isTooLongForEventLoop(_ effect: Replica<Proposal, Replicator.Reader>.Effect) -> Bool {
     guard stateMachine.runtime.commitMustYield, case .apply(let committed) = effect else { return false }
-    // Assume that an entry without a local proposal is long, because it isn't decoded yet.
+    // Assume that an entry without a local proposal is slow to apply, because it isn't decoded yet.
     return committed.contains { $0.request == nil }
       || stateMachine.takesLong(committed.lazy.map { $0.request?.command })
   }
@@ -77,8 +77,8 @@ extension Replicator.Worker {
 
   // MARK: Sending
 
-  /// Converts v2 requests, which etcd up to 3.5 writes for compatibility with 3.4. They can remain in the log after an
-  /// upgrade, and etcd 3.7 exits when it receives one.
+  /// Rewrites v2 requests as v3 requests, unless a member may run etcd 3.4. etcd up to 3.5 writes v2 requests for
+  /// compatibility with 3.4. They can remain in the log after an upgrade, and etcd 3.7 exits when it receives one.
   private func convertingV2Entries(_ messages: [RaftMessage]) -> [RaftMessage] {
     let areAllV3 = messages.allSatisfy { message in
       message.entries.allSatisfy { V2Request.convert($0, for: message.to) == nil }
@@ -140,7 +140,8 @@ extension Replicator.Worker {
       try checkDirectory()
       if isIdle {
         try writeCommitIndex()
-        // The checkpoint timer may have expired, and etcd ignores a finished checkpoint until the log records it.
+        // Call this even when idle: a checkpoint may be due by time, or a finished one may have to be recorded in the
+        // log, without which etcd ignores it.
         checkpointIfDue()
       }
       isIdle = true
@@ -156,7 +157,7 @@ extension Replicator.Worker {
     if stateMachine.configuration.isEmbedded { return }
     let loss = storage.detectDirectoryLoss()
     if let loss, !stateMachine.isSoleVoter {
-      // Warn against backups: a member that is restored alone would apply the log twice, and diverge from the others.
+      // Advise against using a backup: a member restored alone would apply the log twice, and diverge from the others.
       throw EtcdError(
         loss.code, loss.message, cause: loss.cause,
         remedy: """
@@ -185,7 +186,7 @@ extension Replicator.Worker {
     }
     if message.hasV2Keys, !stateMachine.configuration.dropsV2Keys { throw .v2Keys(in: "the cluster") }
     var checkpoint = message.checkpoint
-    // etcd before 3.5 doesn't write the term into the file.
+    // Fall back on the snapshot's term, because etcd before 3.5 doesn't write the term into the backend file.
     checkpoint.position.term = max(checkpoint.position.term, metadata.term)
     logger.info(
       "applying snapshot", metadata: ["incoming-leader-snapshot-index": "\(metadata.index)"])
@@ -270,7 +271,7 @@ extension Replica.Effect {
   fileprivate var mayNeedDisk: Bool {
     switch self {
     case .write(_, _, let needsSync): needsSync
-    // Applying also records checkpoints and changes of the members.
+    // Applying may write to the log too: it records checkpoints, and the commit index of a membership change.
     case .install, .apply: true
     case .send, .answer, .refuse, .refuseReads: false
     }

@@ -50,7 +50,7 @@ final class Replicator: Sendable {
     var entries: [RaftEntry] = []
     var readers: [Reader] = []
     var events: [Event] = []
-    /// Several ticks count as one when the thread is late.
+    /// Whether the clock has ticked. Several ticks count as one when the replication thread is late.
     var hasTick = false
     /// Whether a thread is handling the inbox. True at first, so that none does before ``Replicator/start(with:)``.
     var isDraining = true
@@ -66,13 +66,13 @@ final class Replicator: Sendable {
       return self
     }
 
-    /// - Returns: true if the inbox is empty.
+    /// Clears `isDraining` if the inbox is empty, and returns whether it is empty.
     mutating func stopDrainingIfEmpty() -> Bool {
       if isEmpty { isDraining = false }
       return isEmpty
     }
 
-    /// Refuses the proposals for terms in which this member no longer leads.
+    /// Refuses each proposal that requires this member to lead in a certain term, if it no longer does.
     mutating func refuseProposals(staleIn raft: Raft) {
       // A transfer counts as not leading, because the proposals would be forwarded to the next leader.
       let leadingTerm = raft.role == .leader && raft.transferee == 0 ? raft.term : nil
@@ -84,8 +84,8 @@ final class Replicator: Sendable {
     }
   }
 
-  /// Proposals that may wait for the next batch. etcd refuses more when the state is 5000 entries behind the log; this
-  /// limit also counts the proposals that etcd would already be writing.
+  /// The maximum number of proposals that wait for the next batch. etcd refuses proposals when its state is 5000
+  /// entries behind the log. This limit is higher, because it also counts proposals that etcd would already be writing.
   static let inboxLimit = 20_000
 
   /// The state that the replication thread works on.
@@ -99,14 +99,14 @@ final class Replicator: Sendable {
     var receivedSnapshots: [SnapshotMessage] = []
     /// The effect at which an event loop has stopped, for the replication thread to continue with.
     var postponed: Replica<Proposal, Reader>.Effect?
-    /// A commit index that can wait for the next write.
+    /// A hard state in which only the commit index is new, so that it can wait for the next write.
     var unwrittenHardState: RaftHardState?
     /// True if nothing was written since the last tick.
     var isIdle = false
     var directoryLoss: EtcdError?
     /// The reason why the replicator has stopped: the disk failed, or the log has an entry that can't be applied.
     var failure: EtcdError?
-    /// Whether the node has started. Until then, a failure is thrown to its starter.
+    /// Whether the node has started. Until then, a failure is thrown by `recover` or `start` instead of being notified.
     var hasStarted = false
     /// Until the start, the entries at the end of the log that aren't known to be committed.
     var unconfirmed: [RaftEntry] = []
@@ -114,6 +114,7 @@ final class Replicator: Sendable {
 
   private let inbox = Mutex(Inbox())
   private let worker: Mutex<Worker>
+  /// The status after the last batch, and the time of that batch. It can be read without waiting for `worker`.
   private let published: Mutex<(raftStatus: RaftStatus, time: Duration)>
   private let stateMachine: StateMachine
   let storage: any Storage
@@ -260,7 +261,8 @@ final class Replicator: Sendable {
       let isDone = updateAndPerformEffects { worker in handle(batch, &worker) }
       if !batch.proposals.isEmpty { stateMachine.metrics.pendingProposals.add(-batch.proposals.count) }
       guard isDone else { return resumePostponed() }
-      // Yield a borrowed thread between batches. `isDraining` stays set, so that no other thread begins one.
+      // If this is another task's thread, such as an event loop, give it back between batches. `isDraining` stays set,
+      // so that no other thread begins a batch.
       if runtime.commitMustYield, inbox.withLock({ !$0.isEmpty }) {
         return runtime.run(on: .commit) { self.drain() }
       }
@@ -284,8 +286,8 @@ final class Replicator: Sendable {
     if batch.hasTick { worker.tick() }
   }
 
-  /// Selects the proposals that may go into the log. The first one that the quota refuses is answered after the alarm
-  /// that replaces it has been raised; the others are answered at once.
+  /// Selects the proposals that may go into the log. The first proposal over the quota is replaced by the NOSPACE
+  /// alarm, and fails once the alarm is raised. Other refused proposals fail at once.
   private func admit(_ entries: [RaftEntry], for proposals: [Proposal]) -> ([RaftEntry], [Proposal]) {
     var gate = stateMachine.proposalGate
     let decisions = proposals.map { gate.decide($0.command, by: $0.caller) }
@@ -340,7 +342,7 @@ final class Replicator: Sendable {
       (worker.links, worker.postponed) = (nil, nil)
       return worker.replica.abandon()
     }
-    // Free them here, outside the locks.
+    // Free the dropped requests here, outside the locks.
     withExtendedLifetime((waiting, pending)) {}
   }
 

@@ -18,7 +18,7 @@ extension SnapshotMessage {
     message.snapshot.data.removeAll()
     let fileContents = try Checkpoint(file)
     var checkpoint = fileContents
-    // Take the position from the message, because etcd's file only records the last entry that changed it.
+    // Take the position from the message, because etcd's file only records the last entry that modified the file.
     let metadata = head.snapshot.metadata
     checkpoint.position = LogPosition(index: metadata.index, term: metadata.term)
     // Prefer the members in the message, because those in the file may be outdated; see ``ClusterLog``.

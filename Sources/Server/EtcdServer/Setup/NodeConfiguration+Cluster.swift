@@ -7,7 +7,7 @@ import Replication
 extension NodeConfiguration {
   /// The IDs of the member and the cluster by etcd's rule, for a directory that has none yet.
   ///
-  /// - Throws: the cluster to join doesn't have this member.
+  /// - Throws: an error if the cluster to join doesn't have this member.
   var identity: LogMetadata {
     get throws(EtcdError) {
       var identity = LogMetadata()
@@ -61,7 +61,7 @@ extension NodeConfiguration {
   /// Whether this member must publish its name and client URLs, given the cluster's current record of it.
   func mustPublish(over member: Member?) -> Bool {
     guard let member else { return true }
-    // Before it first publishes, a member has no client URLs. Its name is empty if it joined, and set if it is initial.
+    // A member that has never published has no client URLs. It has a name only if it is an initial member.
     let isNew = member.clientUrls.isEmpty && (member.name.isEmpty || member.name == name)
     let isOutdated = member.name != name || member.clientUrls != clientURLs
     return isNew || (publishesAttributes && isOutdated)

@@ -22,8 +22,7 @@ public struct NodeConfiguration: Sendable {
   public var checksReconfiguration = true
   /// The log's directory; nil for `member/wal` in the data directory.
   public var walFolder: String?
-  /// Whether to publish the name and client URLs at every start, as etcd does. Otherwise only a new member publishes
-  /// them.
+  /// Whether to publish a changed name or client URLs at a start, as etcd does. If false, only a new member publishes.
   public var publishesAttributes = false
   /// Whether the node runs inside the shell.
   var isEmbedded = false
@@ -36,8 +35,8 @@ public struct NodeConfiguration: Sendable {
 
   // MARK: Timing
 
-  /// etcd's `--heartbeat-interval`, which is also Raft's tick, and `--election-timeout`. They limit how short leases
-  /// can be, see ``minimumLeaseTimeToLive``.
+  /// etcd's `--heartbeat-interval`, which is also Raft's tick, and `--election-timeout`. Together they determine the
+  /// shortest TTL of a lease; see ``minimumLeaseTimeToLive``.
   public var heartbeatInterval = Duration.milliseconds(100)
   public var electionTimeout = Duration.milliseconds(1000)
   /// Whether a candidate first asks if it would win the election: etcd's `--pre-vote`.
@@ -45,7 +44,7 @@ public struct NodeConfiguration: Sendable {
   /// The time without events after which a watch gets a progress response, if it asked for them.
   public var progressNotifyInterval = Duration.seconds(600)
 
-  /// The time for applying requests after which a warning is logged.
+  /// A request that takes longer than this to apply is logged with a warning.
   public var warningApplyDuration = Duration.milliseconds(100)
 
   /// How often the leader compares its data with that of the other members; nil: never.
@@ -67,7 +66,7 @@ public struct NodeConfiguration: Sendable {
   public var autoCompaction = AutoCompaction.off
   /// The bytes of log entries in one message to another member, as in etcd. A single larger entry is still sent.
   public var entriesPerMessageSize = 1 << 20
-  /// The number of log entries after which a checkpoint is due; nil for no limit.
+  /// The number of log entries after which the backend file is written again; nil for no limit.
   public var snapshotCount: Int?
   public var retention = FileRetention()
 
@@ -113,7 +112,7 @@ extension NodeConfiguration {
   var minimumLeaseTimeToLive: Int64 {
     let electionTicks = Int64(electionTimeout / heartbeatInterval)
     let shortest = heartbeatInterval * (3 * electionTicks / 2)
-    return shortest.components.seconds + (shortest.components.attoseconds > 0 ? 1 : 0)
+    return shortest.components.seconds + (shortest.components.attoseconds > 0 ? 1 : 0)  // Round up to whole seconds.
   }
 }
 

@@ -6,9 +6,9 @@ import EtcdAPI
 public struct NodeEnvironment: Sendable {
   public var runtime: any NodeRuntime
   public var disk: any Disk
-  /// Connects the node to the cluster of the given identity. Without it, the node can never have other members.
+  /// Connects the node to its peers, given its member ID and cluster ID. If nil, the node can never have other members.
   public var connect: (@Sendable (any NetworkNode, LogMetadata) -> any PeerLinks)?
-  /// Randomises the time before each election.
+  /// Randomises the election timeouts, and the IDs of requests.
   public var seed: UInt64
   /// Called when the node stops by itself: its cluster has removed it, or it can't write its log. Callers that wait for
   /// the log get their answers after this returns.

@@ -245,7 +245,7 @@ public final class NodeMetrics: Sendable {
     if operationCount > 1 { transactions.add() }
   }
 
-  /// Adds a request's store operations to the counters, and returns their number. Reading the previous value is one.
+  /// Counts a request's operations on the store, and returns their number. Reading the previous value counts as one.
   private func countOperations(_ request: PutRequest) -> Int {
     puts.add()
     putBytes.add(request.key.count + request.value.count)

@@ -9,7 +9,7 @@ public protocol NodeRuntime: AnyObject, Sendable {
   /// Runs work after a delay. It can't be cancelled.
   func after(_ delay: Duration, _ work: @escaping @Sendable () -> Void)
 
-  /// Runs work on a lane without waiting for it. Work on a lane runs in order, except on `reads` and `passwords`.
+  /// Queues work on a lane, and returns at once. Each lane is serial, except for `reads` and `passwords`.
   func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void)
 
   /// Schedules non-blocking work on the calling event loop, to run after the loop has read its pending input.
@@ -26,7 +26,7 @@ extension NodeRuntime {
   public var commitMustYield: Bool { false }
 }
 
-/// Kinds of work that must not wait for each other.
+/// The node's work queues. Each kind of work has its own lane, so that it never waits for another kind.
 public enum NodeLane: Int, CaseIterable, Sendable {
   /// Consensus, and writing the log.
   case commit
@@ -40,8 +40,8 @@ public enum NodeLane: Int, CaseIterable, Sendable {
   case passwords
 }
 
-/// The system's clock, and queues of libdispatch. Like Go's, this clock stops while the machine sleeps, so that leases
-/// don't expire meanwhile.
+/// The runtime that uses the system's clock and Dispatch queues. Like Go's clock, this one stops while the machine
+/// sleeps, so that leases don't expire meanwhile.
 public final class SystemRuntime: NodeRuntime {
   private let start = SuspendingClock.now
   private let queues: [DispatchQueue]

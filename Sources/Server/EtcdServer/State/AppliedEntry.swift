@@ -6,7 +6,7 @@ import SwiftProtobuf
 package struct AppliedEntry: Sendable {
   /// Nil on an in-memory node, which has no log. The entry then takes the next index.
   var position: LogPosition?
-  /// Nil for an entry that changes nothing, such as a new leader's first.
+  /// The command; nil for an entry that changes nothing, such as a new leader's empty entry.
   package var command: LogCommand?
   package var caller = Caller.anonymous
   /// Identifies the request that the entry was proposed for.
@@ -23,7 +23,7 @@ package struct AppliedEntry: Sendable {
 
 extension AppliedEntry {
   /// Decodes an entry of the log.
-  /// - Parameter hash: hashes a password.
+  /// - Parameter hash: hashes a password that the entry has in clear text.
   package init(_ entry: RaftEntry, hashingPasswordsWith hash: (String) throws(EtcdError) -> [UInt8]) throws(EtcdError) {
     self.init(position: LogPosition(index: entry.index, term: entry.term))
     switch entry.type {

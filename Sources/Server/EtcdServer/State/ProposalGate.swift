@@ -13,7 +13,7 @@ struct ProposalGate {
   private let quota: Quota
   private var size: Int64
   private var hasNoSpaceAlarm: Bool
-  /// The state to check permissions against before proposing. Usually nil: they are checked when a command is applied.
+  /// The state to check permissions against before proposing. Usually nil, because applying a command checks them.
   private let permissions: ClusterState?
 
   /// - Parameter size: the bytes of the database before the batch.

@@ -57,7 +57,7 @@ extension EtcdError {
 }
 
 extension StateMachine {
-  /// The command to carry out in place of one that the quota refuses.
+  /// Logs a warning, and returns the NOSPACE alarm command, which is proposed in place of a command over the quota.
   func quotaAlarm() -> LogCommand {
     logger.warning(
       "message exceeded backend quota; raising alarm", metadata: ["quota-size-bytes": "\(quota.limit ?? 0)"])

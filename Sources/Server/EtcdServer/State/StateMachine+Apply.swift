@@ -2,12 +2,13 @@ import EtcdAPI
 import EtcdState
 import MVCC
 
-/// A command that was applied to a copy of the state, while reads continued with the original.
+/// A command that touches too many keys to be applied under the lock. It was applied to a copy of the state, while
+/// reads continued with the original.
 struct LongWrite {
-  let before: ClusterState
+  let before: ClusterState  // Retained so that it isn't freed under the lock.
   let after: ClusterState
   let outcome: ClusterState.Outcome
-  let matches: WatchTable.Matches
+  let matches: WatchTable.Matches  // The resulting events for each watch.
   let begun: Duration
 }
 
@@ -65,7 +66,7 @@ extension StateMachine.Core {
     for entry in entries { results.append(result(of: entry)) }
   }
 
-  /// Replaces the state with a snapshot. Returns the wakers of all watches, which catch up from the new history.
+  /// Replaces the state with a snapshot. Returns callbacks that wake all watches, which then read the new history.
   mutating func install(_ checkpoint: Checkpoint, _ configuration: NodeConfiguration, now: Duration) -> [Waker] {
     watches.markAllUnsynced(at: state.store.revision)
     state = checkpoint.state

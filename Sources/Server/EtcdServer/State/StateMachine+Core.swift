@@ -27,7 +27,7 @@ extension StateMachine {
     var awaitingRevocation: [Int64: [Waker]] = [:]
     /// The leases whose checkpoint is being proposed, each with the renewals that wait for it.
     var awaitingCheckpoint: [Int64: [Waker]] = [:]
-    /// Ascending by revision.
+    /// The hashes taken at the latest compactions, ascending by revision.
     var compactionHashes: [CompactionHash] = []
     /// Whether compacted revisions are being removed, and the calls to make when that is done.
     var isSweeping = false
@@ -53,7 +53,7 @@ extension StateMachine.Core {
 
 /// Wakes something that waits for the state, such as a watch. Called once, outside all locks.
 ///
-/// A struct, because a bare closure is allocated again each time that it is put into a collection or taken out.
+/// This is a struct because a bare closure is allocated again whenever it is put into a collection or taken out.
 struct Waker: Sendable {
   let action: @Sendable () -> Void
 

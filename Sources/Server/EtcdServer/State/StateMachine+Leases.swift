@@ -18,12 +18,12 @@ extension StateMachine.Core {
     if scheduledExpiry != due { return ([], nil) }  // A timer with an earlier deadline has replaced this one.
     scheduledExpiry = nil
     if isClosed || !isPrimary { return ([], nil) }
-    // etcd's limit. It leaves room for other requests when many leases expire together.
+    // Take at most as many leases as etcd does, to leave room for other requests when many expire together.
     let overdue = expiry.takeExpired(now: now, limit: 500)
     return (overdue.filter { holdCounts[$0] == nil }, expiryToSchedule())
   }
 
-  /// Keeps a lease from expiring while its renewal waits. Returns false if it has already expired.
+  /// Holds a lease: keeps it from expiring while a renewal waits. Returns false if the lease has already expired.
   mutating func hold(_ id: Int64, now: Duration) -> Bool {
     if let remaining = remainingTime(of: id, now: now), remaining <= .zero { return false }
     holdCounts[id, default: 0] += 1
@@ -47,7 +47,8 @@ extension StateMachine.Core {
     return state.leases[id].map { .seconds($0.timeToLive) }
   }
 
-  /// Returns a checkpoint of each partly elapsed lease whose TTL exceeds `interval`, and postpones its renewals.
+  /// Returns a checkpoint (the remaining TTL) of each partly elapsed lease whose TTL exceeds `interval`, and postpones
+  /// the renewals of those leases. Returns none on a follower, or while earlier checkpoints are pending.
   mutating func beginLeaseCheckpoints(every interval: Duration, now: Duration) -> [LeaseCheckpoint] {
     guard isPrimary, awaitingCheckpoint.isEmpty else { return [] }
     return state.leases.ids.compactMap { id in
@@ -69,7 +70,8 @@ extension StateMachine.Core {
     return next
   }
 
-  /// Gives every lease its full time again, as a new leader does: it doesn't know when they were last renewed.
+  /// Restarts each lease at its full or checkpointed TTL, plus `extension`. A new leader does this, because it doesn't
+  /// know when the leases were last renewed.
   mutating func renewLeases(now: Duration, extension: Duration) {
     for (id, grant) in state.leases.grants { expiry.set(id, deadline: now + `extension` + .seconds(grant.renewal)) }
   }
@@ -90,7 +92,7 @@ extension StateMachine.Core {
       awaitingCheckpoint[id]?.append(retry)
       return .postponed
     }
-    // Set no new timer: when the one for the old deadline fires, it schedules the next check.
+    // Set no new timer, because the timer for the old deadline schedules the next check when it fires.
     expiry.set(id, deadline: now + .seconds(grant.timeToLive))
     return .renewed(grant)
   }

@@ -16,7 +16,7 @@ extension StateMachine {
     return membership.members
   }
 
-  /// Whether the state has entries of an elected leader, including this member's own addition. The entries that add the
-  /// initial members have term 1.
+  /// Whether this member has been part of a running cluster: it has applied its own addition, and an entry of an
+  /// elected leader. Such an entry has a term above 1, the term of the entries that add the initial members.
   var hasTakenPart: Bool { position.term > 1 && membership[memberID] != nil }
 }

@@ -1,6 +1,6 @@
 import MVCC
 
-/// Removes compacted revisions in the background.
+/// The sweep, which removes compacted revisions in the background. It works in steps, and holds the lock during each.
 extension StateMachine {
   /// The records that a step has removed and, after the last step, the calls that waited for the sweep.
   typealias SweepStep = (removed: [Record], waiters: [@Sendable () -> Void]?)
@@ -17,7 +17,7 @@ extension StateMachine {
       let (removed, waiters) = sweepStep()
       metrics.compactionPause.observe((now - stepBegun) / .milliseconds(1))
       metrics.compactedRecords.add(removed.count)
-      // Freed here, outside the lock.
+      // Free the removed records here, outside the lock.
       _ = consume removed
       guard let waiters else { continue }  // Only the last step returns the waiters.
       metrics.countCompaction(took: now - begun)

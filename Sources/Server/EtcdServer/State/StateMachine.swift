@@ -7,9 +7,10 @@ import Synchronization
 
 /// Holds a member's state: applies committed entries to it, and answers reads from it. Knows neither Raft nor clients.
 ///
-/// Every request needs the lock `core`. So the lock is private, and this file lists all that runs under it; the longer
-/// steps are methods of ``Core``. None of them waits for the disk or calls back: wakers are called after the lock is
-/// released. A long read works on a ``snapshot()``, and a long write on a copy that then replaces the state.
+/// Every request needs the lock `core`, so the lock is private, and this file shows everything that runs under it. The
+/// longer steps are methods of ``Core``. No step waits for the disk or calls back: callbacks (``Waker``) run after the
+/// lock is released. A read of many keys works on a ``snapshot()``. A write of many keys (``LongWrite``) works on a
+/// copy that then replaces the state.
 final class StateMachine: Sendable {
   let memberID: UInt64
   let configuration: NodeConfiguration
@@ -25,7 +26,7 @@ final class StateMachine: Sendable {
   /// - Parameters:
   ///   - position: the last entry that `state` has applied.
   ///   - isAlone: true for a standalone in-memory node, which has no log and no other members.
-  /// - Throws: the configuration's `--auth-token` is invalid.
+  /// - Throws: an error if the configuration's `--auth-token` is invalid.
   init(
     _ state: ClusterState, at position: LogPosition, memberID: UInt64, isAlone: Bool, configuration: NodeConfiguration,
     runtime: any NodeRuntime, metrics: NodeMetrics
@@ -71,7 +72,7 @@ extension StateMachine {
     set { core.withLock { $0.areWritesSuspended = newValue } }
   }
 
-  /// Decides which commands of the next batch go into the log.
+  /// A new gate, which decides which commands of the next batch go into the log.
   var proposalGate: ProposalGate { core.withLock { ProposalGate(quota, size: $0.databaseSize, $0.state) } }
 
   /// Decides whether to admit a single command that isn't part of a batch.
@@ -138,7 +139,7 @@ extension StateMachine {
       core.withLock { ($0.state, $0.install(checkpoint, configuration, now: now)) }
     }
     for wake in wakers { wake() }
-    // Freed here, outside the locks.
+    // Free the replaced state here, outside the locks.
     withExtendedLifetime(replaced) {}
   }
 }
@@ -312,7 +313,7 @@ extension StateMachine {
 
   /// Reads a batch of a watch's history. The lock is only held before and after.
   ///
-  /// - Parameter willDeliver: called before the table counts the batch as delivered.
+  /// - Parameter willDeliver: called before the ``WatchTable`` counts the batch as delivered.
   func replayWatch(_ id: WatchTable.ID, willDeliver: () -> Void) -> WatchDelivery? {
     let (backlog, store) = core.withLock { ($0.watches.backlog(id), $0.state.store) }
     guard let backlog else { return nil }
@@ -321,7 +322,7 @@ extension StateMachine {
     return core.withLock { $0.watches.finishReplay(id, replay, at: $0.state.store.revision) }
   }
 
-  /// Calls `wake` once, when the watch may have something to read; at once if it may have now.
+  /// Calls `wake` once, as soon as the watch may have something to read, which can be immediately.
   func whenWatchIsReady(_ id: WatchTable.ID, _ wake: Waker) {
     let isReady = core.withLock { core in
       if core.isClosed || core.watches.isReady(id, at: core.state.store.revision) { return true }
@@ -347,7 +348,7 @@ extension StateMachine {
     wake?()
   }
 
-  /// The current revision, if the table has delivered everything up to it to all of these watches.
+  /// The current revision, if every event up to it has been delivered to all of these watches; otherwise nil.
   func revision(deliveredTo ids: [WatchTable.ID]) -> Int64? {
     core.withLock { core in
       let revision = core.state.store.revision
@@ -379,7 +380,7 @@ extension StateMachine {
 
   func excludeEtcd34() { core.withLock { $0.excludesEtcd34 = true } }
 
-  /// Takes over the leases, or gives them up.
+  /// Makes this member responsible for expiring leases (etcd's primary lessor), or ends that responsibility.
   ///
   /// - Returns: the time at which to look for expired leases, unless that is already scheduled.
   func setPrimary(_ isPrimary: Bool) -> Duration? {
@@ -459,7 +460,7 @@ extension StateMachine {
 // MARK: Compaction
 
 extension StateMachine {
-  /// Ascending by revision.
+  /// The hashes taken at the latest compactions, ascending by revision.
   var compactionHashes: [CompactionHash] { core.withLock { $0.compactionHashes } }
 
   func keep(_ hash: CompactionHash) { core.withLock { $0.keep(hash) } }
@@ -469,7 +470,7 @@ extension StateMachine {
 
   func sweepStep() -> SweepStep { writeLock.withLock { _ in core.withLock { $0.sweepStep() } } }
 
-  /// The revision up to which compacted ones have been removed; nil once closed.
+  /// The revision of the last compaction whose old revisions have all been removed; nil once closed.
   var sweptRevision: Int64? { core.withLock { $0.isClosed ? nil : $0.state.store.sweptRevision } }
 
   /// Calls back when all compacted revisions have been removed.

@@ -37,7 +37,7 @@ extension Checkpoint {
     }
   }
 
-  /// A pair that neither etch nor etcd could have written.
+  /// The error for a key-value pair that neither etch nor etcd could have written.
   private struct Malformed: Error {
     var cause: String
 
@@ -88,8 +88,8 @@ extension Checkpoint {
   /// - Parameter records: the records of the `key` bucket, ascending by revision.
   package init(_ reader: some BucketReader, records: ContiguousArray<Record>) throws {
     var position = LogPosition()
-    var compacted: Int64 = -1
-    var swept: Int64 = -1
+    var compacted: Int64 = -1  // The revision of the last compaction; -1 for none.
+    var swept: Int64 = -1  // The revision of the last compaction whose old revisions have all been removed.
     try reader.forEach(in: Bucket.meta.rawValue) { key, value in
       switch String(decoding: key, as: UTF8.self) {
       case MetaKey.consistentIndex: position.index = try Self.decodeUInt64(value, .meta, key)
@@ -126,9 +126,7 @@ extension Checkpoint {
   package static func membership(_ reader: some BucketReader) throws -> Membership {
     var members: [Member] = []
     try reader.forEach(in: Bucket.members.rawValue) { key, value in
-      guard let member = try? StoredMember(json: Data(value)) else {
-        throw Malformed(.members, key)
-      }
+      guard let member = try? StoredMember(json: Data(value)) else { throw Malformed(.members, key) }
       members.append(member.member)
     }
     var removed: [UInt64] = []

@@ -9,7 +9,7 @@ import SwiftProtobuf
 /// The state after an entry of the log, in the form of etcd's backend file (server/mvcc, server/lease,
 /// server/etcdserver, api/membership).
 ///
-///     key              main _ sub [t]      -> mvccpb.KeyValue          ascending by revision
+///     key              main _ sub [t]      -> mvccpb.KeyValue          ascending by revision; t marks a tombstone
 ///     lease            ID, big-endian      -> leasepb.Lease
 ///     alarm            AlarmMember         -> nothing
 ///     members          ID in hexadecimal   -> JSON
@@ -147,7 +147,7 @@ public struct Checkpoint: Sendable {
       (MetaKey.term, bigEndian(position.term)),
       (MetaKey.confState, json(BackendConfState(state.membership.confState))),
     ]
-    // If these two revisions differ, whoever opens the file has to finish the compaction.
+    // If these two revisions differ, the compaction is unfinished, and the node that opens the file completes it.
     for (key, compaction) in [
       (MetaKey.scheduledCompaction, state.store.compactedRevision),
       (MetaKey.finishedCompaction, state.store.sweptRevision),
@@ -157,6 +157,7 @@ public struct Checkpoint: Sendable {
     return meta
   }
 
+  /// Encodes a compaction's revision as etcd does: the main revision, an underscore, and a sub-revision of 0.
   package static func encoded(compactionAt revision: Int64) -> [UInt8] {
     bigEndian(UInt64(revision)) + [UInt8(ascii: "_")] + bigEndian(0)
   }
@@ -168,6 +169,4 @@ public struct Checkpoint: Sendable {
 
 package func serialized(_ message: some Message) -> [UInt8] { message.withEncodedBytes { Array($0) } }
 
-package func bigEndian(_ number: UInt64) -> [UInt8] {
-  withUnsafeBytes(of: number.bigEndian) { Array($0) }
-}
+package func bigEndian(_ number: UInt64) -> [UInt8] { withUnsafeBytes(of: number.bigEndian) { Array($0) } }

@@ -8,7 +8,7 @@ struct CheckpointTimer {
 
   private var waitingSince: Duration?
 
-  /// Starts the timer if there is a reason for a checkpoint, and tells whether it has run out.
+  /// Returns whether the timer has run out. It runs only while changes are unsaved or the last checkpoint has failed.
   mutating func hasRunOut(hasChanges: Bool, after last: LastCheckpoint, now: Duration) -> Bool {
     guard hasChanges || last.failure != nil else {
       reset()

@@ -9,7 +9,7 @@ import Synchronization
 ///     db.tmp --rename--> db        never replaces a newer checkpoint
 ///     TERM-INDEX.snap              for etcd: the last log entry in the checkpoint
 ///
-/// The log must have a record of each checkpoint. ``takeWritten()`` returns the one to record.
+/// Each checkpoint also needs a snapshot record in the WAL. The caller appends it after calling ``takeWritten()``.
 final class CheckpointWriter: Sendable {
   struct Written {
     /// The file's size in bytes; nil if the file was dropped because a newer checkpoint exists.
@@ -36,7 +36,7 @@ final class CheckpointWriter: Sendable {
     var written: SnapshotMarker?
     /// The last log entry in the newest checkpoint that the log has a record of.
     var recordedIndex: UInt64
-    /// The last log entry that may be deleted, once a recorded checkpoint has it.
+    /// The last log entry that isn't wanted as history. It may be deleted once `recordedIndex` has reached it.
     var expendableIndex: UInt64 = 0
   }
 
@@ -130,7 +130,7 @@ final class CheckpointWriter: Sendable {
     }
   }
 
-  /// Registers a snapshot from the leader that was written, and that the log has a record of.
+  /// Registers a snapshot from the leader, after both its file and its record in the log have been written.
   func recordReceived(_ received: Written) {
     metrics.receivedSnapshotSync.observe(received.fileTime)
     metrics.receivedSnapshotTime.observe(received.totalTime)
@@ -138,7 +138,7 @@ final class CheckpointWriter: Sendable {
     jobs.withLock { $0.recordedIndex = max($0.recordedIndex, received.marker.position.index) }
   }
 
-  /// Writes a checkpoint to the temporary file `name`, and renames it to `db` unless that is newer. Thread-safe.
+  /// Writes a checkpoint to the temporary file `name`, and renames it to `db` unless `db` is newer. Thread-safe.
   /// - Parameter syncedFile: a file that already contains this checkpoint, to use instead of writing one.
   func write(
     _ checkpoint: Checkpoint, tempName name: String, from syncedFile: TemporaryFile? = nil,

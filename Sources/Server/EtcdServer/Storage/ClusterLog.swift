@@ -17,8 +17,8 @@ struct ClusterLog {
   private let position: UInt64
   /// The last snapshot up to `position`. Index 0 is the beginning of the log.
   private(set) var snapshot = LogSnapshot()
-  private var entries: [RaftEntry] = []
-  /// The latest contiguous range of entry indices, up to `position`.
+  private var entries: [RaftEntry] = []  // The entries after `snapshot`, except empty ones and data requests.
+  /// The last gapless run of the indices that were added, up to `position`. It shows whether entries are missing.
   private var indices: ClosedRange<UInt64>?
 
   init(upTo position: UInt64) { self.position = position }
@@ -73,17 +73,18 @@ struct ClusterLog {
   /// Whether a client has written to the v2 store since the snapshot.
   var hasV2Writes: Bool { entries.contains { $0.isClientWriteToV2Store } }
 
-  /// Whether some etcd release would misread the entries since the snapshot. Here, every v2 request counts.
+  /// Whether some etcd release would misread the entries since the snapshot. Unlike ``RaftEntry/misleadsEtcd``, this
+  /// counts every v2 request, even a read.
   var misleadsEtcd: Bool { entries.contains { $0.misleadsEtcd || $0.v2Request != nil } }
 
-  /// The v2 store at the snapshot; nil if its file is missing or damaged.
+  /// Reads the v2 store from the snapshot's `.snap` file; nil if that file is missing or damaged.
   mutating func readV2Store(in folder: String, on disk: any Disk) throws(DiskError) -> V2Store? {
     if snapshot.index == 0 { return V2Store(Membership()) }
     let name = SnapshotMarker.fileName(of: LogPosition(index: snapshot.index, term: snapshot.term))
     let path = "\(FolderStorage.snapshotDirectory(folder))/\(name)"
     guard try disk.exists(path), let file = SnapshotMarker.snapshot(inFile: try disk.read(path, limit: .database))
     else { return nil }
-    // etcd 3.4 doesn't write the voters into the log's record.
+    // Take the voters from the file if necessary, because etcd 3.4 doesn't write them into the log's record.
     if !snapshot.hasConfState { snapshot.confState = file.metadata.confState }
     return V2Store(of: file)
   }
@@ -149,27 +150,29 @@ struct ClusterLog {
     return (Membership(members: atPosition.members, removed: atPosition.removed, clusterVersion: version), refused)
   }
 
-  /// Whether etcd refuses to promote a learner whose URLs were updated. All releases log the same entries, so only the
-  /// backend file can tell. In doubt, the member is promoted, because missing a voter could let a minority commit.
+  /// Whether etcd refuses the promotion at `index` of a learner whose URLs were updated at `updateIndex`. Releases with
+  /// and without the bug log the same entries, so only the backend file can tell them apart. In doubt, this returns
+  /// false, because missing a voter could let a minority commit.
   private func refusesPromotion(
     of learner: Member, at index: UInt64, updatedAt updateIndex: UInt64, _ backend: Backend
   ) -> Bool {
     if backend.membership.removed.contains(learner.id) { return false }
     guard let voters = backend.voters else { return true }  // The file is from etcd 3.4, which has the bug.
     if index <= position { return !voters.contains(learner.id) }  // The file shows the promotion's outcome.
+    // The promotion is later than the file, so look at how the file has recorded the update, if it has applied it.
     guard updateIndex <= position, let stored = backend.membership[learner.id] else { return false }
     // The release has the bug if it cleared the flag in the file or, before 3.5.20, didn't store the update at all.
     return !stored.isLearner || stored.peerUrls != learner.peerUrls
   }
 
-  /// The voters and learners at the position, if the v2 store doesn't have them.
+  /// Derives the voters and learners at `position` from the snapshot record and the later entries, without a v2 store.
   private func confState(knowing backend: Membership) throws(MembershipConflict) -> RaftConfState {
     guard snapshot.hasConfState else {
       throw MembershipConflict(
         "refers to a snapshot at entry \(snapshot.index), whose .snap file is missing or damaged")
     }
     var (voters, learners) = (Set(snapshot.confState.voters), Set(snapshot.confState.learners))
-    // The log also has changes that were refused. The backend file shows which.
+    // The log also has changes that were refused, so accept an addition only if the backend file has the member.
     for case (let index, .membership(let change)) in commands where index <= position {
       let id = change.nodeID
       let isInBackend = backend[id] != nil
@@ -186,7 +189,7 @@ struct ClusterLog {
     return .with { ($0.voters, $0.learners) = (voters.sorted(), learners.subtracting(voters).sorted()) }
   }
 
-  /// The changes of members since the snapshot.
+  /// The changes of members since the snapshot. Only these commands are kept, so passwords needn't really be hashed.
   private var commands: [(index: UInt64, command: LogCommand)] {
     entries.compactMap { entry in
       let command = try? AppliedEntry(entry, hashingPasswordsWith: { _ in [] }).command
@@ -210,10 +213,11 @@ extension RaftEntry {
 
   package var isClientWriteToV2Store: Bool { v2Request?.isClientWrite == true }
 
-  /// False for a leader's empty entry, and for the logins and alarm queries that every health check adds to the log.
+  /// True except for a leader's empty entry, and for the logins and alarm queries that every health check logs.
   package var mayChangeState: Bool {
     let alarmField: UInt8 = 10
-    if isEmptyOrDataRequest, let tag = data.first, tag >> 3 != alarmField { return true }
+    if isEmptyOrDataRequest, let tag = data.first, tag >> 3 != alarmField { return true }  // Keys or leases.
+    // Only the kind of command matters, so skip the slow hashing of passwords.
     guard let decoded = try? AppliedEntry(self, hashingPasswordsWith: { _ in [] }) else { return true }
     switch decoded.command {
     case nil, .authenticate?: return false
@@ -228,6 +232,7 @@ extension RaftEntry {
   /// Reads of v2 don't count: each health check of a member with `--enable-v2` sends one.
   var misleadsEtcd: Bool {
     if isEmptyOrDataRequest { return false }
+    // Only the v2 requests that publish a member's attributes or the cluster version have a command.
     if let v2Request { return (try? v2Request.command()) != nil }
     return type == .entryConfChange && (try? RaftConfChange(serializedBytes: data))?.type == .confChangeUpdateNode
   }

@@ -4,7 +4,7 @@ import EtcdAPI
 import WAL
 
 extension EtcdError {
-  /// - Parameter message: the operation that failed.
+  /// Wraps a disk error. `message` names the operation that failed; `plainMessage` is clearer wording for a terminal.
   public init(_ message: String, plainly plainMessage: String? = nil, _ error: DiskError) {
     let code: Code =
       switch error.reason {

@@ -1,8 +1,8 @@
 /// Which files a node keeps although it no longer needs them. They are the history for point-in-time recovery.
 public struct FileRetention: Sendable {
-  /// etcd's `--max-wals`; 0 keeps all files. Nil keeps one, because etcd's default of five takes at least 320 MB.
+  /// etcd's `--max-wals`; 0 keeps all files. Nil keeps one file, because etcd's default of five takes at least 320 MB.
   public var walCount: Int?
-  public var keepsEverything = false
+  public var keepsEverything = false  // If true, no old WAL, `.snap` or temporary file is deleted, even on a full disk.
 
   public init() {}
 

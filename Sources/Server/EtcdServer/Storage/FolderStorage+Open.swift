@@ -22,8 +22,7 @@ extension FolderStorage {
   ///   - walFolder: the log's directory, if it isn't in the data directory.
   ///   - identity: the member and cluster that a new directory belongs to.
   ///   - dropsV2Keys: whether to accept a directory with keys in etcd's v2 store, which are then lost.
-  ///   - checkpointEntryCount: the number of entries after which a checkpoint is due, however small they are; nil for
-  ///     no limit.
+  ///   - checkpointEntryCount: a checkpoint is due after this many entries, however small; nil for no limit.
   ///   - logger: receives a line for each checkpoint.
   ///   - checkpointLogSize: for tests.
   ///   - segmentSize: for tests.
@@ -32,8 +31,7 @@ extension FolderStorage {
     runtime: any NodeRuntime = SystemRuntime(), identity: LogMetadata, dropsV2Keys: Bool = false,
     checkpointEntryCount: Int? = nil, retention: FileRetention = FileRetention(),
     logger: Logger = NodeConfiguration.silentLogger, metrics: NodeMetrics = NodeMetrics(),
-    checkpointLogSize: Int = FolderStorage.checkpointLogSize,
-    segmentSize: Int = LogWriter.segmentSize
+    checkpointLogSize: Int = FolderStorage.checkpointLogSize, segmentSize: Int = LogWriter.segmentSize
   ) throws(EtcdError) -> (storage: FolderStorage, recovered: RecoveredState) {
     let message = openFailureMessage(folder)
     let disk = GuardedDisk(disk, folder: folder)
@@ -63,7 +61,7 @@ extension FolderStorage {
       )
     }
     var history = LogHistory(after: checkpoint?.position ?? LogPosition(), folder: walDirectory)
-    var clusterLog = ClusterLog(upTo: history.position.index)
+    var clusterLog = ClusterLog(upTo: history.position.index)  // Rebuilds the members and the v2 store, as etcd does.
     var brokenCopy: String?
     let log: Log
     if hasLog {
@@ -95,8 +93,8 @@ extension FolderStorage {
       do throws(MembershipConflict) {
         let (members, refused) = try clusterLog.members(
           backend: ClusterLog.Backend(membership: backendMembers, voters: checkpoint?.voters), v2Store: v2Store)
-        // Cancel the learner promotions that etcd refused. If etch has run here, keep those after the checkpoint,
-        // because etch may have applied them.
+        // `refused` has the log indices of learner promotions that etcd refuses. Cancel those entries. If etch has run
+        // here, leave the entries after the checkpoint alone, because etch may have applied them.
         let hasEtchRunHere = lock != nil  // Only etch creates the lock file.
         history.cancel(hasEtchRunHere ? refused.filter { $0 <= history.position.index } : refused)
         checkpoint?.state.membership = members
@@ -119,7 +117,7 @@ extension FolderStorage {
     let recovered = RecoveredState(
       state: checkpoint?.state ?? ClusterState(), position: history.position, entries: history.entries,
       earlierEntries: history.earlierEntries, hardState: history.hardState, identity: storedIdentity,
-      // A log without an entry was written by a process that stopped before it began the cluster.
+      // An existing log without entries counts as fresh, too: its process stopped before it bootstrapped the cluster.
       isFresh: checkpoint == nil && history.entries.isEmpty, brokenLogCopy: brokenCopy)
     return (storage, recovered)
   }
@@ -167,7 +165,7 @@ extension FolderStorage {
     let opened = try mapDiskError(message) { () throws(DiskError) -> (any DiskFile)? in
       guard try disk.exists(path) else { return nil }
       let file = try disk.open(path, .read)
-      // etcd leaves an empty file if the disk is full. The log then has everything.
+      // Treat an empty file as missing. etcd leaves such a file if the disk is full, and the log then has everything.
       return try file.size() == 0 ? nil : file
     }
     guard let file = opened else { return nil }

@@ -11,7 +11,7 @@ import WAL
 ///     member/wal/*.wal            the log
 ///     member/wal/*.wal.broken     the torn end that was cut off a segment
 ///     member/snap/db              the last checkpoint
-///     member/snap/*.snap          which entry that was, for etcd
+///     member/snap/*.snap          a marker that tells etcd the checkpoint's last entry
 ///     member/lock                 held by the process that has the folder open
 ///
 /// A checkpoint is written to `db.tmp` while writes continue, then renamed to `db`. After that, the log gets a record
@@ -51,7 +51,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private var entriesSinceCheckpoint: Int
   /// The last entry that may have changed the state.
   private var lastChangeIndex: UInt64
-  /// Whether the directory needs its first checkpoint. Scripts that back up `member/snap/db` expect it from the start.
+  /// Whether the first checkpoint is still due. It is written early, because backup scripts expect `member/snap/db`.
   private var lacksCheckpoint: Bool
   /// Whether etcd could misread the directory as it was found.
   private let needsFixForEtcd: Bool
@@ -61,7 +61,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// Entries up to `index`, from earlier runs, may be removed once this run has appended `byteCount` bytes. Without
   /// this rule, a series of short runs would never reach `checkpointLogSize`, and the log would grow forever.
   private var earlierRuns: (index: UInt64, byteCount: Int)?
-  /// The removals of segments that have not finished yet. The free space doesn't include their files.
+  /// The number of segment removals that are still running. Until they end, the disk reports too little free space.
   private let pendingRemovalCount = Atomic(0)
 
   public private(set) var isFull = false
@@ -94,8 +94,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     misleadingIndex = history.entries.last(where: \.misleadsEtcd)?.index
   }
 
-  /// The directory of the checkpoint. Files whose names end in `.tmp` are unfinished, and are removed at the next
-  /// start.
+  /// The directory of the checkpoint. Its `.tmp` files are unfinished, and are removed at the next start.
   public static func snapshotDirectory(_ folder: String) -> String { "\(folder)/member/snap" }
   package static func checkpointPath(_ folder: String) -> String { "\(snapshotDirectory(folder))/db" }
   package static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
@@ -131,7 +130,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
       log = .open(writer)
-      // Wait until the log's length reaches the next multiple of `checkpointLogSize`, so that short runs add up.
+      // Release the entries of earlier runs when the log's length reaches the next multiple of `checkpointLogSize`. The
+      // length includes what those runs wrote, so short runs add up.
       earlierRuns = (checkpoints.placedIndex, writer.distanceToMultiple(of: checkpointLogSize))
       return writer
     }
@@ -177,6 +177,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     }
   }
 
+  /// Converts a log error. If the disk is full, also sets ``isFull`` and adds advice on how to get at the keys.
   private func recordFailure(_ message: String, plainly plainMessage: String? = nil, _ error: LogError) -> EtcdError {
     var failure = EtcdError(message, plainly: plainMessage, error)
     guard case .disk(let cause) = error, cause.reason == .full, let remedy = cause.remedy else { return failure }
@@ -227,12 +228,12 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     }
     // Remove old segments first if they occupy the space that this checkpoint needs.
     if excessSegmentCount > 0, let released = release(from: writer) { removeInBackground(released) }
-    let isTimed = !isDue && failure == nil
+    let isTimed = !isDue && failure == nil  // Only the timer has asked for this checkpoint, and it isn't a retry.
     if !isTimed { resetCheckpointTriggers(of: state, at: position) }
     checkpoints.begin(Checkpoint(state: state, position: position), isTimed: isTimed)
   }
 
-  /// How many segments must go to leave room for the next segment, a checkpoint and a backup.
+  /// How many segments must go to leave room for the next segment, a checkpoint, and a backup of the checkpoint's size.
   private var excessSegmentCount: Int {
     guard !retention.keepsEverything, pendingRemovalCount.load(ordering: .acquiring) == 0,
       let freeBytes = disk.freeBytesBesideWAL
@@ -334,7 +335,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       switch log {
       case .recovered(let recovered): recovered.close()
       case .open(let writer):
-        let isDue = checkpoints.placedIndex < lastChangeIndex || (needsFixForEtcd && lastCheckpoint.failure != nil)
+        let mayStillMisleadEtcd = needsFixForEtcd && lastCheckpoint.failure != nil
+        let isDue = checkpoints.placedIndex < lastChangeIndex || mayStillMisleadEtcd
         if let checkpoint, isDue || disk.isCheckpointMissing, disk.allowsCheckpoints { checkpoints.write(checkpoint) }
         try? (recordCheckpoint() ?? release(from: writer))?.remove()
         writer.close()
@@ -346,7 +348,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 }
 
 extension EtcdError {
-  /// Describes an error that stops all writes until the disk is repaired.
+  /// This error with the advice to restart the node, for failures that stop all writes until the disk is repaired.
   fileprivate var withRestartAdvice: EtcdError {
     explained(remedy: remedy.map { "\($0); then start the node again" } ?? "start the node again")
   }

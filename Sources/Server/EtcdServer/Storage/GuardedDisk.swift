@@ -5,7 +5,8 @@ import WAL
 
 /// A disk that refuses changes once the node's data directory has been deleted, moved or replaced ("displaced").
 ///
-/// It tracks the WAL's last file instead of the WAL directory, because a restore may refill the existing directories.
+/// It detects this with pins: open files that can tell whether their path still leads to them. It pins the WAL's last
+/// file (the tail) instead of the WAL directory, because a restore may refill the existing directories.
 final class GuardedDisk: Disk {
   private let disk: any Disk
   private let snapshotPath: String
@@ -36,8 +37,8 @@ final class GuardedDisk: Disk {
     return displacedPin == nil && (try? exists(checkpointPath)) == false
   }
 
-  /// Whether a checkpoint may be written. If the WAL is gone, only a checkpoint can save the data, but it must neither
-  /// end up beside another node's WAL, nor replace the database of a restore in progress.
+  /// Whether a checkpoint may be written. This can be true even if the WAL is gone, since only a checkpoint can then
+  /// save the data. But it must neither end up beside another node's WAL, nor replace a running restore's database.
   var allowsCheckpoints: Bool {
     let (tail, snapshots) = pins.withLock { $0 }
     var isCheckpointOwnOrMissing: Bool {

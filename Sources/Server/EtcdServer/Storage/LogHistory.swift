@@ -5,23 +5,20 @@ import WAL
 /// Recovers from the log's records what a node needs: the entries after a checkpoint, the last hard state, and the IDs
 /// of member and cluster.
 ///
-/// In etcd's format, the checksum doesn't cover a record's kind. An entry could thus be read as a state, or the
-/// reverse. Such a mistake shows in unknown fields, gaps, and terms or commits that decrease, so all of these are
-/// checked.
+/// In etcd's format, the checksum doesn't cover a record's kind, so an entry could be read as a hard state, or the
+/// reverse. To detect that, this type checks for unknown fields, gaps, and terms or commit indices that decrease.
 package struct LogHistory {
   /// The position of the checkpoint. If it has no term, the log provides it.
   private(set) var position: LogPosition
   package private(set) var entries: [RaftEntry] = []
-  /// The last entries up to the checkpoint that are still in the log, without a gap. After a restart, other members
-  /// that lag behind would need a snapshot without them.
+  /// The last entries up to the checkpoint that are still in the log, without a gap. They are kept so that, after a
+  /// restart, a member that lags behind can catch up without a snapshot.
   private(set) var earlierEntries: [RaftEntry] = []
   package private(set) var hardState = RaftHardState()
   private(set) var identity: LogMetadata?
-  /// The bytes of the entries.
-  private(set) var byteCount = 0
+  private(set) var byteCount = 0  // The encoded size of the entries read after the checkpoint.
   private let folder: String
-  /// The last entry seen.
-  private var lastIndex: UInt64?
+  private var lastIndex: UInt64?  // The index of the last entry read, or of a later snapshot.
   /// The term of the checkpoint's last entry in the log.
   private var termAtPosition: UInt64?
   /// The last snapshot that the log has a record of.
@@ -48,11 +45,11 @@ package struct LogHistory {
       guard let snapshot = try? LogSnapshot(serializedBytes: Array(record.payload)) else {
         throw InvalidRecord("not a snapshot's place")
       }
-      // Ignore empty snapshot records: every log begins with one, and a checksum record with a flipped bit looks like
-      // one.
+      // Ignore empty snapshots. Every log starts with one, and a checksum record with a flipped bit can look the same.
       if snapshot.index == 0 { break }
       if snapshot.index >= self.snapshot.index { self.snapshot = snapshot }
-      // A snapshot that doesn't match the log came from the leader, and invalidates all entries read so far.
+      // If the checkpoint's snapshot has another term than the log's entry at that index, it came from the leader, and
+      // invalidates all entries read so far.
       if snapshot.index == position.index, snapshot.term != termAtPosition {
         forgetEntries()
         earlierEntries = []
@@ -85,7 +82,8 @@ package struct LogHistory {
     guard hardState.commit <= max(end, position.index) else {
       throw damaged("the WAL ends at entry \(end), but entries up to \(hardState.commit) were committed")
     }
-    // etcd commits a received snapshot before its file is in place. Without the file, the log must have the entries.
+    // A committed snapshot can be newer than the checkpoint, because etcd commits a received snapshot before its file
+    // is in place. Accept that only if the log itself has the entries up to the snapshot.
     if position.index < snapshot.index, snapshot.index <= hardState.commit {
       let offset = snapshot.index - position.index - 1
       guard offset < UInt64(entries.count), entries[Int(offset)].term == snapshot.term else {
@@ -98,7 +96,7 @@ package struct LogHistory {
     }
   }
 
-  /// Empties the entries that etcd has refused, so that they change nothing here, or on a member that still needs them.
+  /// Empties the entries at `indices`, which etcd refused, so that neither this member nor a lagging one applies them.
   mutating func cancel(_ indices: Set<UInt64>) {
     guard !indices.isEmpty else { return }
     func cancelled(_ entry: RaftEntry) -> RaftEntry {

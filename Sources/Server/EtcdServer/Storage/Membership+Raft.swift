@@ -1,7 +1,7 @@
 import EtcdAPI
 import EtcdState
 
-/// The stored records of a cluster's membership contradict each other. Guessing could let a minority commit.
+/// Thrown if the stored records of the membership contradict each other, since a guess could let a minority commit.
 package struct MembershipConflict: Error {
   /// The problem, as a phrase whose subject is the WAL or the snapshot, such as "lists member 8e9e, but…".
   package var what: String

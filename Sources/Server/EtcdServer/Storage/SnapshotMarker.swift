@@ -38,7 +38,7 @@ package struct SnapshotMarker {
     return checksum.field(1) + ProtobufFields.Value.bytes(ArraySlice(encoded)).field(2)
   }
 
-  /// The snapshot in the content of such a file; nil if the file is damaged.
+  /// Decodes the content of a `.snap` file; nil if the file is damaged.
   static func snapshot(inFile bytes: [UInt8]) -> RaftSnapshot? {
     guard let file = ProtobufFields(bytes[...]), let data = file[2]?.bytes,
       file[1]?.number == UInt64(CRC32C.checksum(data))

@@ -12,8 +12,8 @@ import EtcdState
 public protocol Storage: AnyObject, Sendable {
   /// Makes the recovered data durable. Before this call or the first append, nothing is written, even if the storage is
   /// closed.
-  /// - Parameter recovered: the state with the committed entries. It is written now if etcd could misread the
-  ///   directory.
+  /// - Parameter recovered: the state with all committed entries applied. It is written as a checkpoint now if an etcd
+  ///   release could otherwise misread the directory.
   func beginWriting(_ recovered: Checkpoint?) throws(EtcdError)
 
   /// Writes entries and the hard state, if it changed, to the log, in one write and one fdatasync. The first entry
@@ -34,8 +34,7 @@ public protocol Storage: AnyObject, Sendable {
   /// - Parameter then: receives the error if the checkpoint could not be written.
   func write(_ checkpoint: Checkpoint, then: @escaping @Sendable (EtcdError?) -> Void)
 
-  /// Replaces the last checkpoint by a received one, and restarts the log after it. It is durable when the call
-  /// returns.
+  /// Durably replaces the last checkpoint by a snapshot from the leader, and restarts the log after that snapshot.
   /// - Parameter file: a synced file that already contains the checkpoint; nil if the checkpoint must be written.
   func install(_ checkpoint: Checkpoint, from file: TemporaryFile?) throws(EtcdError)
 

@@ -46,8 +46,8 @@ struct V2Store: Codable {
   var hasClientContent: Bool {
     (root.children ?? [:]).contains { name, node in
       switch name {
-      case "0": false
-      case "2": node.children?.values.contains { $0.hasChildren } ?? false
+      case "0": false  // The members.
+      case "2": node.children?.values.contains { $0.hasChildren } ?? false  // The directories of users and roles.
       default: node.hasChildren
       }
     }

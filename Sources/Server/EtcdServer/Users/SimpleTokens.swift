@@ -4,8 +4,8 @@ import EtcdState
 ///
 ///     abcdefghijklmnop.12     16 random letters, which are the secret, and an index of the log
 ///
-/// Every member derives the token from the login's entry, but releases disagree on the index. A login at etch is
-/// therefore written twice in a row, which gives one token that all of them accept:
+/// Every member derives the token from the login's log entry, but releases disagree on the index. etch therefore logs
+/// each login twice in a row, so that there is one token that all releases accept:
 ///
 ///     index of the login's entry                            12    13
 ///     suffix in etcd 3.4 to 3.5.2, etch 0.2.0 (index)      .12   .13
@@ -27,7 +27,7 @@ struct SimpleTokens: Sendable {
   private let lifetime: Duration
   /// The logins, keyed by the token's random prefix.
   private var sessions: [String: Session] = [:]
-  /// The number of tokens at which expired ones are removed.
+  /// Expired sessions are removed when there are more than this many. The limit follows the number of live sessions.
   private var purgeThreshold = 64
 
   init(lifetime: Duration = .seconds(300)) { self.lifetime = lifetime }
@@ -40,7 +40,8 @@ struct SimpleTokens: Sendable {
   /// The token for a client whose login ends with the entry at `index`.
   static func token(prefix: String, index: UInt64) -> String { "\(prefix).\(index - 1)" }
 
-  /// Whether a token is unknown, but an entry after `applied` may create it.
+  /// Whether a token is unknown, but an entry after `applied` may create it. Entry `applied + 1` can create a token
+  /// with the suffix `applied`, hence `>=`.
   func awaits(_ token: String, applied: UInt64) -> Bool {
     guard let (prefix, index) = Self.parts(of: token) else { return false }
     return index >= applied && session(prefix, index) == nil

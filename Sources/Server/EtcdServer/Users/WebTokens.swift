@@ -5,8 +5,7 @@ import DiskIO
 import EtcdAPI
 import GoText
 
-/// Signed tokens that contain the user and an expiry time: JSON Web Tokens (RFC 7519), as for etcd's `--auth-token
-/// jwt,…`.
+/// JSON Web Tokens (RFC 7519) for etcd's `--auth-token jwt,…`. They are signed, and name a user and an expiry time.
 ///
 ///     base64({"alg":"RS256","typ":"JWT"}) . base64({"exp":1767225600,"revision":7,"username":"alice"}) . signature
 struct WebTokens: Sendable {
@@ -72,8 +71,7 @@ struct WebTokens: Sendable {
     }
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    let payload = Payload(
-      exp: Int64(now + lifetime / .seconds(1)), revision: revision, username: user)
+    let payload = Payload(exp: Int64(now + lifetime / .seconds(1)), revision: revision, username: user)
     // Encoding numbers and strings can't fail.
     let signed = "\(header).\(try! encoder.encode(payload).base64URL)"
     return "\(signed).\(try signature.sign(Data(signed.utf8)).base64URL)"
@@ -91,7 +89,7 @@ struct WebTokens: Sendable {
       signature.verify(signatureBytes, of: Data("\(parts[0]).\(parts[1])".utf8)),
       let claims = try? decoder.decode(Claims.self, from: claimBytes)
     else { return nil }
-    // In whole seconds, as in etcd. Otherwise a token would expire up to a second early.
+    // Compare in whole seconds, as etcd does. Otherwise a token would expire up to a second early.
     if let end = claims.exp, now.rounded(.down) > end { return nil }
     if let beginning = claims.nbf, now < beginning { return nil }
     return claims
@@ -122,7 +120,7 @@ extension Data {
       default: standard.append(character)
       }
     }
-    standard += String(repeating: "=", count: (4 - standard.utf8.count % 4) % 4)
+    standard += String(repeating: "=", count: (4 - standard.utf8.count % 4) % 4)  // Pad to a multiple of 4.
     self.init(base64Encoded: standard)
   }
 }

@@ -28,7 +28,7 @@ final class AsyncCall<Request: Message & Sendable, Response: Message & Sendable>
     do throws(EtcdError) {
       let request = try Request(message)
       let caller: Caller
-      // Errors get the code `unknown`, as in etcd, whose internal client drops the original code.
+      // From here on, errors get the code `unknown`, as in etcd, whose internal client drops the original code.
       do throws(EtcdError) { caller = try router.caller(of: call) } catch {
         return call.finish(GRPCStatus(.unknown, error.message))
       }

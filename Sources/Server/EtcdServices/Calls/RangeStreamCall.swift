@@ -12,7 +12,7 @@ import NIOCore
 /// Each part is read when the client has received the previous ones. The exception is a range that isn't sorted by key,
 /// which is read all at once.
 final class RangeStreamCall: OneRequestCall {
-  /// The number of keys in the first part. Later ones depend on the size of those before.
+  /// The number of keys in the first part. For each later part, the number is adjusted to approach `partSize`.
   private static let firstLimit: Int64 = 10
   /// The target size of a part in bytes: etcd's default `--max-request-bytes`.
   private static let partSize = 1_572_864
@@ -113,7 +113,8 @@ final class RangeStreamCall: OneRequestCall {
     guard let nextRequest, !isReading, call.isWritable, !call.hasEnded else { return }
     isReading = true
     let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
-    // Count the keys beyond this part only if it is the last. Doing so for each part could make the stream quadratic.
+    // Count the keys beyond this part only if the client's limit makes it the last part. Counting them for each part
+    // could take quadratic time.
     let reachesClientLimit = nextRequest.limit == remainingLimit
     router.node.find(nextRequest, by: caller, countsRest: reachesClientLimit) { found in
       let result = found.map(\.response)

@@ -72,8 +72,8 @@ extension Message {
 }
 
 extension GRPCStatus {
-  /// The error for the client. gRPC has no fields for cause and remedy, so the cause is appended, unless the text is
-  /// etcd's own.
+  /// Converts an error for the client. gRPC has no fields for cause and remedy, so the cause is appended to the
+  /// message. etcd's own messages stay unchanged, because clients compare them.
   init(_ error: EtcdError) {
     let isEtcdMessage = ["etcdserver: ", "auth: ", "mvcc: "].contains(where: error.message.hasPrefix)
     let message = if let cause = error.cause, !isEtcdMessage { "\(error.message): \(cause)" } else { error.message }

@@ -9,7 +9,7 @@ import Synchronization
 /// Nothing is sent while the client doesn't read. Events stay in the store, and a watch that has fallen behind reads
 /// them from there.
 final class WatchCall: CallReceiver {
-  /// The number of responses that may wait for a client that sends requests without reading.
+  /// The limit for `controlResponses`. It ends the stream of a client that keeps sending requests without reading.
   private static let controlLimit = 1000
 
   private let router: ServiceRouter
@@ -75,7 +75,8 @@ final class WatchCall: CallReceiver {
     ready.removeAll()
     controlResponses.removeAll()
     isProgressWanted = false
-    // Cancel last: cancelling wakes a watch, and an ended watch in `watches` would be taken for a stopped node.
+    // Cancel only after emptying `watches`. Cancelling wakes a watch, and `sendNext` takes a listed watch that has
+    // ended as a sign that the node has stopped.
     for watch in open { watch.cancel() }
   }
 
@@ -162,8 +163,8 @@ final class WatchCall: CallReceiver {
     }
   }
 
-  /// Serves the first of the ready watches, and as many more as the client and the turn allow. They are timed together,
-  /// because reading the clock for each would slow down a write that wakes thousands.
+  /// Serves the first ready watch, and more while the call is writable and `turns` admits responses. The metrics get
+  /// the average time, because reading the clock for each response would slow down a write that wakes thousands.
   private func sendReady() {
     let begun = NIODeadline.now()
     var responses = 0
@@ -192,6 +193,7 @@ final class WatchCall: CallReceiver {
     switch watch.poll() {
     case .response(let message):
       func sendMessage() {
+        // Only a large message has `encodedParts`, which let all watches share its events without copying them.
         guard let (head, events) = message.encodedParts else { return message.withEncodedBytes { call.send($0) } }
         call.send(keeping: events, after: head)
       }
@@ -238,7 +240,7 @@ private final class StreamWatch: Sendable {
     self.awoken = awoken
   }
 
-  /// Queues the watch for its stream. Only the first in the queue schedules a task, because a write can wake thousands.
+  /// Queues the watch for its stream. A write can wake thousands, so only the first queued watch notifies the loop.
   func awaken() {
     let isFirst = awoken.watches.withLock { watches in
       watches.append(self)

@@ -7,7 +7,8 @@ import NIOPosix
 final class WatchTurns {
   /// Sending this many responses takes about a quarter of a millisecond.
   private static let responsesPerTurn = 256
-  /// If no turn has run out for this long, a turn gets extra responses, because no other write is likely to be waiting.
+  /// A turn that runs out is extended by `extraResponses` if no other turn has run out within this period. After such a
+  /// quiet period, no other write is likely to be waiting.
   private static let quietPeriod = TimeAmount.milliseconds(10)
   private static let extraResponses = 1024
   nonisolated(unsafe) private static let current = ThreadSpecificVariable<WatchTurns>()

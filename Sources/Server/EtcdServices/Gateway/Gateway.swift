@@ -73,11 +73,10 @@ struct Gateway: Sendable {
     return try ThreadStack.withLargeStack { Result(catching: decode) }.get()
   }
 
-  /// The messages of a request: the first JSON value, or all if the client may stream. An empty body is an empty
-  /// message, or none for a stream. Malformed text after the first value counts as the end.
-  private func messages(
-    in request: HTTPRequest, for method: EtcdMethod
-  ) throws(GRPCStatus) -> [ByteBuffer] {
+  /// Converts the body's JSON values to protobuf messages: all values if the client may stream, otherwise the first.
+  /// An empty body yields no message for a client stream, and otherwise one empty message. Malformed text after the
+  /// first value counts as the end of the body.
+  private func messages(in request: HTTPRequest, for method: EtcdMethod) throws(GRPCStatus) -> [ByteBuffer] {
     var scanner = JSONScanner(Array(request.body.readableBytesView)[...])
     var messages: [ByteBuffer] = []
     let isClientStream = method.streaming == .both

@@ -15,7 +15,7 @@ final class GatewayCall: CallTransport {
   /// The JSON response of a unary call.
   private var reply: ByteBuffer?
   private var hasBegun = false
-  /// The steps that wait while a large message is converted on another thread; nil if no conversion is running.
+  /// The `send` and `finish` calls that wait while another thread converts a large message; nil at other times.
   private var backlog: [() -> Void]?
 
   /// Messages larger than this are converted on another thread, so that they don't block the event loop.
@@ -96,6 +96,7 @@ final class GatewayCall: CallTransport {
     let steps = backlog.take() ?? []
     _ = write(json)
     for step in steps { step() }
+    // `send` has told the sender to wait. Let it continue, unless a step has started another conversion.
     if backlog == nil, answer.exchange.isWritable { answer.exchange.onWritable?() }
   }
 

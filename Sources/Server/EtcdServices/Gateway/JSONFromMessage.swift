@@ -39,7 +39,7 @@ struct JSONFromMessage {
         }
         append("]")
       } else {
-        appendValue(values.last!, field.kind)
+        appendValue(values.last!, field.kind)  // If a singular field occurs more than once, the last value counts.
       }
     }
     append("}")

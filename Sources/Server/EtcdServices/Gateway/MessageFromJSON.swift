@@ -3,9 +3,9 @@ import GoText
 import JSONSyntax
 import ProtobufWire
 
-/// Encodes JSON as a protobuf message, like golang/protobuf's jsonpb in etcd's gateway: fields by either of their
-/// names, unknown ones ignored, null for absent, 64-bit numbers as numbers or strings, bytes as Base64, enumerations by
-/// name or number. Errors use Go's wording, including its type names.
+/// Encodes JSON as a protobuf message, like golang/protobuf's jsonpb in etcd's gateway. A field may have its JSON name
+/// or its .proto name; unknown and null fields are ignored. 64-bit numbers may be quoted, bytes are Base64, and
+/// enumerations are given by name or number. Errors use Go's wording, including its type names.
 ///
 ///     {"key":"Zm9v","limit":"2"}   ->   0a 03 66 6f 6f   18 02
 struct MessageFromJSON {

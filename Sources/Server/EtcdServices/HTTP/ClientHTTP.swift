@@ -40,7 +40,7 @@ public struct ClientHTTP: HTTPRouter {
     gateway = Gateway(calls: calls, monitoring: monitoring, maxMessageSize: node.maxMessageSize)
   }
 
-  /// Creates a service without the gateway, for a separate port.
+  /// A copy of this router without the gateway, for a metrics port.
   public var withoutGateway: ClientHTTP {
     var other = self
     other.configuration.hasGateway = false

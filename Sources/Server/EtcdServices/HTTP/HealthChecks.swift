@@ -28,7 +28,7 @@ struct HealthChecks: Sendable {
   private static let seedingMessage = "the seed script is still running"
 
   private let node: EtcdNode
-  private let isSeeding: @Sendable () -> Bool
+  private let isSeeding: @Sendable () -> Bool  // Whether the shell's seed script is still loading the initial data.
   private let successes: Counter
   private let failures: Counter
   private let results: MetricFamily<Gauge>
@@ -76,8 +76,8 @@ struct HealthChecks: Sendable {
       return finish(failure: "ALARM \(alarm)", answer)
     }
     let isSerializable = url.values("serializable").first == "true"
-    // A lost data directory doesn't fail a serializable check. Liveness probes use those, and a restart would lose the
-    // keys that are now only in memory.
+    // A storage failure fails a serializable check only if a restart is needed, because liveness probes use that check.
+    // After the loss of the data directory, a restart would lose the keys that are now only in memory.
     if let failure = node.storageFailure(), failure.needsRestart || !isSerializable {
       return finish(failure: failure.text, answer)
     }
@@ -140,9 +140,7 @@ struct HealthChecks: Sendable {
   }
 
   /// Reads a key that doesn't exist, as root.
-  private func read(
-    serializable: Bool, _ answer: Answer, then: @escaping (_ failure: String?, Answer) -> Void
-  ) {
+  private func read(serializable: Bool, _ answer: Answer, then: @escaping (_ failure: String?, Answer) -> Void) {
     var request = RangeRequest()
     request.key = Data([0])
     request.limit = 1

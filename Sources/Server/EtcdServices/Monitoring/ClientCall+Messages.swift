@@ -26,7 +26,7 @@ extension ClientCall {
         keys.append(range)
       }
       clauses = request.outline
-      arguments = clauses.map { clause in clause.text { keys in keys.text } }
+      arguments = clauses.map { clause in clause.text { step in step.text } }
     case RPCs.compact.path: add("rev", try CompactionRequest(message).revision)
     case RPCs.leaseRevoke.path: add(lease: try LeaseRevokeRequest(message).id)
     case RPCs.authenticate.path: arguments = ["user=\(GoValue.quoted(try AuthenticateRequest(message).name))"]

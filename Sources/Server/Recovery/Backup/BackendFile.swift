@@ -56,10 +56,10 @@ struct BackendFile {
     return checkpoint
   }
 
-  /// Throws if one of the two meta pages is damaged. Without a WAL, the last transaction may then be lost.
+  /// Throws if one of bbolt's two meta pages is damaged. Without a WAL, the last transaction may then be lost.
   func checkMetaPages() throws(EtcdError) {
     let transactions = transactions
-    // IDs 0 and 1 belong to a newly written file, which has no later transaction to lose.
+    // Tolerate the damage if the valid page has transaction ID 0 or 1: a new file has no later transaction to lose.
     if transactions.count == 1, transactions[0] > 1 { throw damage("a meta page of \(file.path) is damaged") }
   }
 
@@ -89,7 +89,7 @@ extension Store {
   /// The gaps in the history. In an intact store, every revision since the last compaction has a record.
   var missingRevisions: [ClosedRange<Int64>] {
     var holes: [ClosedRange<Int64>] = []
-    var last = max(1, compactedRevision)
+    var last = max(1, compactedRevision)  // Revision 1 is the empty store, which has no record.
     forEachRecord { record in
       if record.modRevision - 1 > last { holes.append(last + 1...record.modRevision - 1) }
       last = max(last, record.modRevision)

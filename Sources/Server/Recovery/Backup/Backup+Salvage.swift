@@ -33,7 +33,7 @@ extension Backup {
       } else {
         notes += salvaged.notes
         state = salvaged.checkpoint.state
-        // Replaying from the start could overwrite salvaged keys with older values, so do it only if there are none.
+        // Skip the WAL if any keys were salvaged, because a replay from the start could give them older values.
         if state.store.keyCount > 0 {
           return notes.append("skipped the WAL, because the last entry applied to the database is unknown")
         }

@@ -22,7 +22,7 @@ public struct Backup: Sendable {
       }
       notes = ["salvaging \(path): \(error.cause ?? error.message)"]
       if let folder { try salvage(folder) } else { try salvage(file: path, on: disk) }
-      guard state.store.revision > 1 else {
+      guard state.store.revision > 1 else {  // An empty store has revision 1.
         throw EtcdError(.dataLoss, "no key can be salvaged from \(path)", cause: error.cause ?? error.message)
       }
       notes.append("salvaged \(counted(state.store.keyCount, "key")), up to revision \(state.store.revision)")
@@ -61,7 +61,8 @@ public struct Backup: Sendable {
     _ = try restore.run(on: disk, from: memory)
   }
 
-  /// The data directory that a database file is in, if its WAL has later writes. Nil if that can't be determined.
+  /// Returns the data directory that contains the database file `path`, if that directory's WAL has later writes.
+  /// Returns nil otherwise, or if that can't be determined.
   public static func directoryWithNewerWAL(than path: String, on disk: any Disk = PosixDisk()) -> String? {
     let suffix = "/snap/db"
     guard path.hasSuffix(suffix) else { return nil }

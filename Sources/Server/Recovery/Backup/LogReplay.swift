@@ -12,7 +12,7 @@ struct LogReplay {
   /// The entries that are missing or can't be read.
   private(set) var lost: [ClosedRange<UInt64>] = []
   private var index: UInt64
-  /// The last revision before any data was lost; nil if none was. Later revisions may differ from the cluster's.
+  /// The last revision before the first loss of data; nil without a loss. Later revisions may differ from the original.
   private var lastExactRevision: Int64?
   private var uncertainKeys: Set<Data> = []  // The keys of writes that were skipped or failed after a loss.
   private var uncommitted: (count: Int, revisionBefore: Int64)?  // The entries applied beyond the commit index.
@@ -23,8 +23,8 @@ struct LogReplay {
   init(onto checkpoint: Checkpoint, isWhole: Bool = true) {
     state = checkpoint.state
     index = checkpoint.position.index
-    // The cluster's `--max-learners` is unknown, so accept every learner. A restore skips surplus learners, whereas
-    // refusing one here would lose a member that was promoted later.
+    // The cluster's `--max-learners` is unknown, so accept every learner. Accepting too many is harmless, because a
+    // restore skips them, whereas refusing a learner here would lose that member if it was promoted later.
     state.maxLearners = .max
     if !isWhole { lastExactRevision = state.store.revision }
   }
@@ -137,6 +137,7 @@ extension LogCommand {
 }
 
 extension RequestOp {
+  /// Whether the effect depends on existing data: through a comparison, or a put that keeps the old value or lease.
   fileprivate var isConditional: Bool {
     switch request {
     case .requestPut(let put): put.ignoreValue || put.ignoreLease

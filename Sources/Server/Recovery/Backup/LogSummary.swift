@@ -11,7 +11,7 @@ struct LogSummary {
   /// The last entry that may have changed the data. Membership changes don't count, since a restore discards them.
   private(set) var lastChangeIndex: UInt64 = 0
 
-  /// - Parameter index: changes up to this entry are ignored.
+  /// - Parameter index: only entries after this index count for `lastChangeIndex`.
   init(of walDirectory: String, on disk: any Disk, after index: UInt64 = 0) throws(EtcdError) {
     try LogReader.scan(in: walDirectory, on: disk, from: index) { item throws(EtcdError) in
       if case .damage(.disk(let error)) = item { throw BackendFile.failure(error) }
@@ -27,11 +27,11 @@ struct LogSummary {
 }
 
 extension RaftEntry {
-  /// Whether the entry changes members or the cluster version. etcd 3.4 writes one at every start without advancing
-  /// its database's position, so counting it would make a current database look outdated.
+  /// Whether the entry changes members or the cluster version. These entries must not count as changes: etcd 3.4 logs
+  /// one at every start without advancing its database's position, so a current database would look outdated.
   fileprivate var isAboutMembers: Bool {
     if isEmptyOrDataRequest { return false }  // Avoids decoding the most common entries.
-    switch try? AppliedEntry(self, hashingPasswordsWith: { _ in [] }).command {
+    switch try? AppliedEntry(self, hashingPasswordsWith: { _ in [] }).command {  // Passwords don't matter here.
     case .membership?, .memberAttributes?, .clusterVersion?: return true
     default: return false
     }

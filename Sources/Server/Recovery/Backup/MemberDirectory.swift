@@ -5,8 +5,8 @@ import WAL
 
 /// The files of a member, for reading only.
 struct MemberDirectory {
-  /// The path that the user gave: the data directory or its `member` folder. For an embedded cluster, it is the
-  /// directory of the node with the newest log.
+  /// The path that the user gave: the data directory or its `member` folder. The directory of the shell's embedded
+  /// cluster holds one data directory per node, and is replaced here by the data directory with the newest log.
   private(set) var path: String
   let disk: any Disk
   private(set) var hasLog: Bool
@@ -20,7 +20,7 @@ struct MemberDirectory {
     """
   }
 
-  /// Locates a member's files at or below `path`. Returns nil for a non-directory, and throws if it has no data.
+  /// Locates a member's files at or below `path`. Returns nil if `path` is no directory, and throws if it has no data.
   ///
   /// - Parameter remedy: the advice to give if the directory has no etcd data.
   init?(
@@ -143,6 +143,6 @@ struct MemberDirectory {
 extension LogRecord {
   var snapshot: LogSnapshot? { kind == .snapshot ? try? LogSnapshot(serializedBytes: Array(payload)) : nil }
 
-  /// The snapshot's index, if `snapshot restore` wrote this record. It uses term 1; elected leaders have later terms.
+  /// The snapshot's index, if a restore wrote this record. A restore uses term 1; elected leaders have later terms.
   var restoredIndex: UInt64? { snapshot.flatMap { $0.term == 1 ? $0.index : nil } }
 }

@@ -109,7 +109,8 @@ private final class SalvagedBuckets: BucketReader {
       isInGap = false
       records += leafRecords
     }
-    // Finding no records counts as a gap, too, because a damaged bucket name hides the whole bucket.
+    // The newest revisions may be missing if the last leaf is damaged, if the tree may predate the last transaction, or
+    // if no records were found, because a damaged bucket name hides the whole bucket.
     if isInGap || pages.mayBeBehind || records.isEmpty { gaps.append((records.last?.modRevision ?? 1)...Int64.max) }
     return (records, gaps)
   }

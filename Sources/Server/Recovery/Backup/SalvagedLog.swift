@@ -7,7 +7,7 @@ struct SalvagedLog {
   /// Ascending, perhaps with gaps.
   private(set) var entries: [RaftEntry] = []
   private(set) var commit: UInt64 = 0
-  /// True if the keys from before the first entry came from a snapshot.
+  /// True if `snapshot restore` created the log, which therefore lacks the writes of the restored keys.
   private(set) var beginsWithRestore = false
   /// True if no entry follows the last damage.
   private(set) var endsInDamage = false

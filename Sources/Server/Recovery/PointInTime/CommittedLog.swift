@@ -19,7 +19,7 @@ struct CommittedLog {
   private var lastIndex: UInt64 = 0  // The last entry that was read, whether committed or not.
   private var commitIndex: UInt64 = 0
   private var lastSnapshot = LogSnapshot()
-  /// The first damage since the last valid entry. It is forgotten if the next entry shows that nothing needed is lost.
+  /// The first damage since the last valid entry. The next valid entry clears it, unless a needed entry is missing.
   private var damage: LogError?
 
   /// - Parameter start: only entries after this index are delivered.
@@ -30,8 +30,8 @@ struct CommittedLog {
 
   /// Calls `body` with each committed entry, in order and without a gap.
   ///
-  /// - Parameter appliedIndex: an entry that the member has applied. etcd doesn't flush its WAL for a commit alone, so
-  ///   only this shows that the last write of an idle cluster was committed.
+  /// - Parameter appliedIndex: an entry that the member has applied, and that therefore counts as committed. The WAL of
+  ///   an idle cluster may not mark its last write as committed, because etcd doesn't flush the WAL for a commit alone.
   mutating func read(
     _ directory: MemberDirectory, appliedIndex: UInt64, _ body: (RaftEntry) throws(ReplayFailure) -> Void
   ) throws(ReplayFailure) {

@@ -28,8 +28,8 @@ struct DatabaseFingerprint {
     }
   }
 
-  /// Reads the file in parts that are small enough to fit between two writes of etcd. Records never change, so parts
-  /// needn't be from the same moment. If a write moves their boundaries, the skipped records just go unchecked.
+  /// Reads the file in parts, each small enough to be read between two writes of a running etcd. Records never change,
+  /// so the parts needn't be from the same moment. If a write moves their boundaries, skipped records go unchecked.
   init(_ file: BackendFile) throws(EtcdError) {
     var reader = PartReader(file: file)
     // Read the metadata together with the last part, which has the newest revision.
@@ -39,6 +39,7 @@ struct DatabaseFingerprint {
     }
     self.init(tail)
     let tailPuts = exchange(&puts, with: [])  // Set aside, so that the earlier parts can go in front.
+    // The loop adds only the records before the last part's first put or, if it has none, up to `revision`.
     let tailStart = tailPuts.first?.revision ?? Revision(main: revision, sub: .max)
     for partIndex in 0... {
       let records = try reader.read { bolt, parts in
@@ -50,7 +51,7 @@ struct DatabaseFingerprint {
     puts += tailPuts
   }
 
-  /// Compares the records up to the store's revision.
+  /// Checks that a replayed store has each put of the database, up to the store's revision.
   ///
   /// - Parameter erasedRevision: the last compaction whose records the store may lack.
   /// - Returns: the newest revision that was compared; 0 if there is none.
@@ -62,7 +63,7 @@ struct DatabaseFingerprint {
         if record.revision == put.revision { checksum = Self.checksum(of: record) }
         return false  // Look at the first record only.
       }
-      // The database may still hold a compacted record that the store has already removed.
+      // Tolerate a missing record if the store has removed it in a compaction that the database hasn't finished yet.
       let mayAwaitRemoval = put.revision.main <= erasedRevision && sweptRevision < erasedRevision
       if checksum == nil, mayAwaitRemoval { continue }
       guard checksum == put.checksum else {

@@ -70,7 +70,7 @@ struct HistoryReplay {
   mutating func verify(ifAt index: UInt64) throws(ReplayFailure) {
     guard let database, database.index == index else { return }
     let replayed = replay.state.store.revision
-    // etcd 3.5.0 to 3.5.2 can save an entry's index before its write, so the previous revision is right, too.
+    // Also accept `revision`, from before this entry: etcd 3.5.0 to 3.5.2 can save an entry's index before its write.
     guard (revision...replayed).contains(database.revision) else {
       throw .mismatch("the replay is at revision \(replayed) where the member's database is at \(database.revision)")
     }

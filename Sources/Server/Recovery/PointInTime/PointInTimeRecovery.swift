@@ -38,7 +38,7 @@ public struct PointInTimeRecovery {
   }
 
   public func run() throws(EtcdError) -> (data: Backup, writers: RevisionWriters) {
-    // Read the database first, so that the WAL has every entry that it contains, even if the member is running.
+    // Read the database before the WAL, so that the WAL has all of the database's entries even if the member runs.
     let fingerprintResult = Result(catching: databaseFingerprint)
     let database = try? fingerprintResult.get()
     var log = CommittedLog(after: start.position.index)
@@ -92,7 +92,7 @@ public struct PointInTimeRecovery {
     let index = start.position.index
     if let fingerprint = try file.map(DatabaseFingerprint.init), fingerprint.index >= index { return fingerprint }
     guard backup != nil else { return nil }
-    // etch writes its database late, so it can be older than the backup. Replay the WAL onto it to catch up.
+    // etch writes its database with a delay, so the file can be older than the backup. Catch up by replaying the WAL.
     let checkpoint = try file?.checkpoint() ?? .empty
     var replay = LogReplay(onto: checkpoint)
     var log = CommittedLog(after: checkpoint.position.index)
@@ -103,6 +103,7 @@ public struct PointInTimeRecovery {
       replay.sweep()
     }
     guard log.index >= index, replay.lost.isEmpty else { return nil }
+    // A running member may have written a newer database since the first read, so take the later position.
     let position = checkpoint.position.index > index ? checkpoint.position : start.position
     return DatabaseFingerprint(Checkpoint(state: replay.state, position: position))
   }
@@ -128,7 +129,8 @@ public struct PointInTimeRecovery {
     guard backup != nil, !history.isVerified else { return failure }
     switch failure {
     case .mismatch, .endsBeforeBackup: if log.beginsWithRestore { return .restored }
-    // After a gap, look for a foreign member only with a database, since the member may have joined during the gap.
+    // After a gap, blame another cluster only if there is a database to check, since the WAL's member may be unknown
+    // just because it joined during the gap.
     case .gap where database != nil: break
     default: return failure
     }

@@ -45,7 +45,8 @@ public struct SnapshotMembers {
       MemberIdentity.memberID(peerURLs: peerURLs, clusterToken: restore.clusterToken)
     }
     let newIDs = Set(restore.initialMembers.map { derivedID($0.peerURLs) })
-    // Only an initial member's ID can be derived. Removed members have no URLs, so any of them may have been initial.
+    // A member is initial if its ID derives from its URLs. Removed members have no URLs, so any of them may have been
+    // initial. The new IDs must thus include all remaining initial members, and only current or removed members.
     let remainingInitialIDs = members.filter { $0.id == derivedID($0.peerUrls) }.map(\.id)
     return newIDs.isSuperset(of: remainingInitialIDs) && newIDs.isSubset(of: removedIDs.union(members.map(\.id)))
   }

@@ -99,7 +99,7 @@ extension SnapshotRestore {
     if Task.isCancelled { throw EtcdError(.cancelled, "the restore was interrupted") }
   }
 
-  /// Ascending by ID.
+  /// The members of the new cluster, ascending by ID.
   private var members: [Member] {
     initialMembers.map { Member($0, clusterToken: clusterToken) }.sorted { $0.id < $1.id }
   }

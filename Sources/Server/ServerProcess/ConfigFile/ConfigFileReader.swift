@@ -33,7 +33,8 @@ enum ConfigFileReader {
     do throws(Document.Flaw) { node = try Document(configuration: text) } catch {
       throw environmentFileError(in: text, refusal) ?? refusal(error.place, error.text)
     }
-    let isScalar = node.bytes != nil && node.meaning != .null  // `ETCD_NAME=a` lines can parse as a scalar.
+    // Look for `ETCD_NAME=a` lines even without a syntax error, because they can parse as one YAML scalar.
+    let isScalar = node.bytes != nil && node.meaning != .null
     if isScalar, let problem = environmentFileError(in: text, refusal) { throw problem }
     func warnOfRepeat(_ member: Document.Member) {
       log(
@@ -80,7 +81,8 @@ enum ConfigFileReader {
   ) -> EtcdError? {
     for (number, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
       let word = line.trimmingWhitespace().prefix { $0 != "=" }
-      guard word.hasPrefix("ETCD_") || word.hasPrefix("export ETCD_"), word.count < line.count else { continue }
+      let isVariableName = word.hasPrefix("ETCD_") || word.hasPrefix("export ETCD_")
+      guard isVariableName, word.count < line.count else { continue }  // Skip a line that is nothing but the name.
       let place = Document.Place(line: number + 1, column: 1)
       return refusal(place, "the file has environment variables instead of YAML").explained(
         remedy: """
@@ -124,13 +126,13 @@ enum ConfigFileReader {
     return all
   }
 
-  /// The sections, each with the prefix of its flags.
+  /// The lowercased names of the TLS sections, each with the prefix that turns its keys into flag names.
   private static let sections = [
     "client-transport-security": "", "peer-transport-security": "peer-", "clienttlsinfo": "", "peertlsinfo": "peer-",
   ]
 
-  /// The keys of the sections `ClientTLSInfo` and `PeerTLSInfo`, which are field names of etcd's Go type. `CRLFile` is
-  /// the only way to set a revocation list in etcd's configuration file.
+  /// Maps the keys in `ClientTLSInfo` and `PeerTLSInfo`, which are field names of etcd's Go type, to the endings of
+  /// their flags' names. `CRLFile` is the only way to set a revocation list in etcd's configuration file.
   private static let tlsInfoKeys = [
     "crlfile": "crl-file", "allowedcn": "allowed-cn", "allowedhostname": "allowed-hostname",
   ]

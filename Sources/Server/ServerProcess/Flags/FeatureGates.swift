@@ -34,7 +34,7 @@ enum FeatureGates {
       "etcd_server_feature_enabled", "Whether each feature gate is enabled (1) or disabled (0).",
       labels: ["name", "stage"])
     for (name, feature) in features {
-      var isEnabled = builtIn.contains(name)
+      var isEnabled = builtIn.contains(name)  // The answer for a feature whose flag etch ignores, or that has no flag.
       if case .flag(let flagName) = feature, let flag = FlagTable.flag(flagName), flag.effect == .used {
         isEnabled = GoValue.bool(values[flag] ?? flag.defaultValue)!
       }

@@ -22,11 +22,11 @@ struct FlagValues: Sendable, Equatable {
 
   mutating func remove(_ flag: ServerFlag) { entries[flag.name] = nil }
 
-  /// Nil for a flag that isn't set.
+  /// The flag's value, or nil if it isn't set.
   subscript(flag: ServerFlag) -> String? { entries[flag.name]?.text }
   func source(of flag: ServerFlag) -> Source? { entries[flag.name]?.source }
 
-  /// The flags that were given, in the order of the table.
+  /// The flags that were set, in the order of ``FlagTable``.
   var flags: [(flag: ServerFlag, text: String)] {
     FlagTable.all.compactMap { flag in entries[flag.name].map { (flag, $0.text) } }
   }

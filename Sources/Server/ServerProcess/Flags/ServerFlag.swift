@@ -16,7 +16,7 @@ package struct ServerFlag: Sendable {
     case origins
     /// Words separated by commas.
     case list
-    /// Names in certificates, separated by commas. A config file lists them, so there a name may contain a comma.
+    /// Names in certificates, separated by commas. In a config file they form a list, and may contain commas.
     case names
     case oneOf([String])
     /// See ``FeatureGates``.
@@ -24,7 +24,7 @@ package struct ServerFlag: Sendable {
     /// A flag of etcd 0.4. It accepts any value, but only after `=`.
     case obsolete
 
-    /// Whether the flag may appear without a value. If so, the next word is never its value; that must follow `=`.
+    /// Whether the flag may appear without a value. If so, a value must follow `=`, and is never the next word.
     var hasOptionalValue: Bool { self == .bool || self == .obsolete }
   }
 
@@ -85,7 +85,7 @@ package struct ServerFlag: Sendable {
     }
   }
 
-  /// All names, the latest first.
+  /// The flag's names. The name from etcd 3.6, if there is one, comes first.
   var names: [String] { [newName, name].compactMap { $0 } }
 
   var variable: String { Self.variable(of: name) }

@@ -52,8 +52,8 @@ final class LogSink: Sendable {
 
   private func rotate(_ output: inout Output, toFit count: Int) {
     var status = stat()
-    // Rotate only regular files: a device, or a link such as /dev/stderr, must not be renamed.
     guard let rotation, let path = output.path else { return }
+    // Rotate only regular files: a device, or a link such as /dev/stderr, must not be renamed.
     guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return }
     guard Int(status.st_size) + count > rotation.maxSize, rotation.setAside(path, at: .now) else { return }
     let next = Self.openFile(path, mode: status.st_mode & 0o777)

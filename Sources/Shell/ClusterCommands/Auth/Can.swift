@@ -55,9 +55,7 @@ struct AccessQuestion {
   var right: AccessRules.Right
   var range: KeyRange
 
-  /// - Parameters:
-  ///   - roleNames: all roles of the user.
-  ///   - roles: the user's roles that have permissions.
+  /// `roleNames` lists all roles of the user. `roles` has the permissions of each role except root.
   func answer(for user: String, with roleNames: [String], _ roles: [AuthRole]) -> (isYes: Bool, text: String) {
     if roleNames.contains("root") { return (true, "yes: the role root permits everything") }
     for role in roles where isPermitted([role]) {

@@ -106,7 +106,7 @@ extension Command {
         $0.role = name
         $0.range = range
       })
-    // As in etcdctl, the message shows the key as typed, even an empty one that stands for a zero byte.
+    // As in etcdctl, the message shows the key as typed, even if it is empty and the request had a zero byte instead.
     let key = invocation.shown(Data(invocation.words[1].bytes))
     let end = invocation.shown(range.end)
     let keys =

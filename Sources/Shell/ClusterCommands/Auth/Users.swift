@@ -89,7 +89,7 @@ extension Command {
     examples: ["user passwd alice"], effects: .administers,
     output: .plain, arityMessage: "user passwd command requires user name as its argument",
     asking: { invocation in
-      // Without the flag, the user types the new password twice, which serves as confirmation.
+      // Ask only with --new-user-password. Otherwise the user types the password twice, which serves as confirmation.
       invocation.isGiven(newPassword)
         ? "Clients that use the old password will be locked out. Change the password?" : nil
     }

@@ -72,11 +72,11 @@ extension Diagnosis {
 }
 
 extension Invocation {
-  /// Fails as etcdctl does if the members can't be listed, unless the session has a cached member list.
+  /// Fails as etcdctl does if the members can't be listed. Does nothing if the session has a cached member list.
   fileprivate func checkMembersAreKnown() async throws {
     if session.connection.roster?.cluster != nil { return }
     do {
-      // Not linearizable, because the list is needed most when quorum is lost.
+      // The request is not linearizable, because the list is needed most when quorum is lost.
       _ = try await etcd.memberList(MemberListRequest())
     } catch {
       report("cluster may be unhealthy: failed to list members", ["verdict": .text("unknown")])
@@ -96,7 +96,7 @@ extension Observation {
       switch condition {
       case .serving: activeAlarms.isEmpty ? .healthy : .unhealthy
       case .unreachable, .unknown, .refusing: .unchecked
-      // If no member answers, the fault may be in the network and not in the cluster.
+      // If no member at all answers, the fault may be in the network, so a silent member counts as unchecked.
       case .down: reached.isEmpty ? .unchecked : .unhealthy
       case .leaderless, .stalled, .unstarted, .foreign: .unhealthy
       }

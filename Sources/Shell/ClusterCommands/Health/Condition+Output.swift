@@ -3,7 +3,7 @@ import EtcdAPI
 import ShellOutput
 
 extension Observation.Condition {
-  /// The text that a table shows in place of a member's status; nil if the status is available. Scripts see it too.
+  /// The text that tables show in place of a member's status, also to scripts; nil if the status is available.
   var statusPlaceholder: String? {
     switch self {
     case .serving, .leaderless, .stalled: nil
@@ -14,7 +14,7 @@ extension Observation.Condition {
     }
   }
 
-  /// Tells a person what is wrong with a member; nil if it is serving.
+  /// What is wrong with a member, worded for a person; nil if the member is serving.
   var trouble: String? {
     switch self {
     case .leaderless: "no leader"

@@ -37,7 +37,8 @@ extension Diagnosis {
       if let latencyText { lines.append(latencyText) }
       for line in lines { console.writeLine(console.fitted(line)) }
     }
-    // Show the fault tolerance of a single member only if it is on the network, or if a person is checking a server.
+    // Show the fault tolerance of a single member only if other machines can reach it, or if a person is checking a
+    // server that is not embedded.
     let personChecksServer = invocation.personReadsResults && !invocation.session.node.isEmbedded
     let showsTolerance = observation.members.count > 1 || observation.isLoneMemberOnNetwork || personChecksServer
     if let tolerance = faultToleranceText, showsTolerance {
@@ -58,7 +59,7 @@ extension Diagnosis {
     }
   }
 
-  /// `reads take 1 to 2 ms and writes take 4 ms; the slowest took 9 ms`; nil if they weren't timed.
+  /// A sentence such as `reads take 1 to 2 ms and writes take 4 ms; the slowest took 9 ms`; nil if no read was timed.
   private var latencyText: String? {
     func text(_ times: KeyPath<RequestLatencies, RequestLatencies.Samples>) -> String? {
       let all = observation.serving.compactMap { observation.latencies(at: $0)?[keyPath: times].typical }
@@ -76,7 +77,7 @@ extension Diagnosis {
     return sentence
   }
 
-  /// One row for each endpoint, and for each member that has no endpoint.
+  /// The table of members, with one row for each endpoint and for each member that has no endpoint.
   ///
   /// - Parameter isForProgram: adds the state and the latencies, and allows only Boolean values in `leader`.
   func members(isForProgram: Bool) -> Records {
@@ -155,7 +156,7 @@ extension Diagnosis {
   }
 
   private func alarmsField(of probe: Probe) -> Records.Field {
-    // If it is unknown which member is corrupt, every row shows the alarm.
+    // Show CORRUPT only for the corrupt members, or in every row if it is unknown which members are corrupt.
     let mayBeCorrupt = observation.corruptMembers.isEmpty || observation.corruptMembers.contains { $0 == probe.member }
     var alarms: [String] = []
     if observation.isRaised(.nospace) { alarms.append("NOSPACE") }

@@ -76,8 +76,8 @@ extension Command {
     var (hashes, failure) = try await askEndpoints(for: "hash", invocation) { endpoint async throws(EtcdError) in
       EndpointHashKV(endpoint: endpoint, hash: try await etcd.hashKV(.with { $0.revision = revision }, at: endpoint))
     }
-    // etcd added `hashRevision` in 3.6, but an etch server sends it even though it reports version 3.5.
-    // Hide the field in that case, because scripts expect the columns of 3.5.
+    // etcd added `hashRevision` in 3.6, but an etch server sends it even though it reports version 3.5. Hide the field
+    // if every server that sent it reports 3.5, because scripts expect the columns of that version.
     let releases = await askAll(hashes.filter { $0.hash.hashRevision != 0 }.map(\.endpoint)) { endpoint in
       try? await MinorVersion(etcd.status(StatusRequest(), at: endpoint).version)
     }
@@ -100,9 +100,8 @@ enum EndpointFlags {
   static let cluster = Flag.bool("cluster", "use the endpoints of all members in the cluster's member list")
 }
 
-/// Asks every endpoint at once, and says on standard error which didn't answer.
-///
-/// - Returns: the answers in the order of the endpoints, and the last failure.
+/// Calls `ask` for all endpoints concurrently, and prints each failure to standard error. Returns the answers in the
+/// order of the endpoints, and the last failure.
 private func askEndpoints<Answer: Sendable>(
   for subject: String, _ invocation: Invocation, _ ask: @escaping @Sendable (String) async throws(EtcdError) -> Answer
 ) async throws -> (answers: [Answer], failure: ShellError?) {
@@ -134,7 +133,7 @@ extension Etcd {
     } catch {
       // A member that denies permission is still responding.
       guard error.code == .permissionDenied else {
-        // Append the cause to a client-side message such as "cannot reach etcd". The server's messages need none.
+        // Append the cause only to a client-side message such as "cannot reach etcd". A server's message is complete.
         var text = error.message
         if let cause = error.cause, !text.hasPrefix("etcdserver:") { text += ": \(cause)" }
         return EndpointHealth(endpoint: endpoint, took: .now - start, error: text)

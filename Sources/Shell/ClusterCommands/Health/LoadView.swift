@@ -15,7 +15,7 @@ struct LoadView: ScreenView {
   private static let layout = TableLayout(
     ["member": .memberName, "leader": .essential, "writes/s": .high, "fsync ms": .high, "lag": .high, "size": .high],
     remedy: "widen the terminal", keepsEmptyColumns: true)
-  /// The width of the label, and of the current value, before a sparkline.
+  /// The width of each of the two columns before a sparkline: the label and the current value.
   private static let captionWidth = 10
   /// The width reserved for the maximum after a sparkline.
   private static let peakLabelWidth = 20
@@ -33,7 +33,7 @@ struct LoadView: ScreenView {
   private var size = (columns: 80, rows: 24)
   private(set) var isFinished = false
 
-  /// Each curve shows the highest value among the members.
+  /// The measurements that are drawn as sparklines. Each sparkline shows the highest value among the members.
   private enum Curve: String, CaseIterable {
     case writes = "writes/s"
     case reads = "reads/s"
@@ -50,7 +50,7 @@ struct LoadView: ScreenView {
 
   mutating func handle(_ input: ScreenInput<Answer>) -> [Request] {
     switch input {
-    // q, Ctrl-C or Escape.
+    // Quit on q, Ctrl-C or Escape.
     case .key(.scalar("q")), .key(.scalar("\u{3}")), .key(.scalar("\u{1b}")): isFinished = true
     case .key, .time: break
     case .size(let columns, let rows): size = (columns, rows)

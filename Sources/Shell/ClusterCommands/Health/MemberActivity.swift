@@ -3,7 +3,7 @@ import ShellOutput
 
 /// The activity of a member between two samples.
 struct MemberActivity: Sendable {
-  /// The requests that `top` itself sends.
+  /// The gRPC methods that `top` itself calls. They are left out of the request rates.
   private static let ownMethods = ["Status", "MemberList"]
   private static let maxListedMethods = 5
 
@@ -35,7 +35,7 @@ struct MemberActivity: Sendable {
 
   var reads: Double? { growth?[.ranges].map { $0 / seconds } }
   var watches: Int64? { probe.number(.watchers) }
-  /// Bytes per second.
+  /// The bytes sent to clients per second.
   var sent: Double? { growth?[.bytesToClients].map { $0 / seconds } }
   /// The average time of an fsync in milliseconds; nil if there was none.
   var syncTime: Double? { growth?.histogram(.fsync).map { $0.mean * 1000 } }
@@ -73,7 +73,7 @@ struct MemberActivity: Sendable {
     return .records(Records(["method", "rate"], rows: requests.map { [.text($0.method), .decimal($0.rate)] }))
   }
 
-  /// `node-a: 120 Range, 30 Put requests per second`; nil without requests.
+  /// A line such as `node-a: 120 Range, 30 Put requests per second`; nil if there were no requests.
   var requestsText: String? {
     let kinds = requests.prefix(Self.maxListedMethods).map {
       "\(decimal($0.rate, places: $0.rate < 10 ? 1 : 0)) \($0.method)"

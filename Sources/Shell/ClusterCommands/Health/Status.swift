@@ -37,7 +37,7 @@ extension Diagnosis {
     var records = members(isForProgram: true)
     records.names += ["verdict", "findings", "not checked"]
     for (index, probe) in observation.shownProbes.enumerated() {
-      // An entry without a member applies to the whole cluster, so it appears in every row.
+      // A finding or skipped check that names no member applies to the whole cluster, so it appears in every row.
       let ownFindings = findings.filter { $0.member == nil || $0.concerns(probe) }
       let ownOmissions = omissions.filter { $0.member == nil || $0.member == probe.name }
       records.rows[index] += [.text(verdict.rawValue), .records(Records(ownFindings)), .records(Records(ownOmissions))]

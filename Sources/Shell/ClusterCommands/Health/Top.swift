@@ -28,7 +28,7 @@ extension Command {
       If a member's metrics are unavailable, only its writes, lag and database size are shown.
       """,
     examples: ["top 0.2 --count 1"], effects: .keepsRunning,
-    // With --count, the command ends by itself.
+    // Drop the `keepsRunning` effect with --count, because the command then ends by itself.
     except: { .keepsRunning.when($0.flags.isGiven(tableCount)) }, output: .records
   ) { invocation in
     let interval = invocation.words.isEmpty ? .seconds(2) : invocation.duration(at: 0)

@@ -89,9 +89,9 @@ extension Command {
       let isStart = verb == "start"
       if isStart, try control.meansAllNodes { return try await control.startAll() }
       var names: [String] = []
-      // `lab start` accepts unknown names, because a member that another client added is named when it starts.
+      // `lab start` accepts unknown names, because it can name a new member that another client has added.
       for word in invocation.words { names.append(isStart ? word.text : try await control.node(word)) }
-      // Starting a running node is an error. Handle such nodes last, so that the others are still started.
+      // Starting a running node is an error. Handle running nodes last, so that the others are still started.
       let running = isStart ? try control.names(.up) : []
       let nodes = zip(names, invocation.words).map { (name: $0, word: $1) }
       for (name, word) in nodes.filter({ !running.contains($0.name) }) + nodes.filter({ running.contains($0.name) }) {
@@ -225,7 +225,6 @@ private struct LabControl {
     }
   }
 
-  /// Performs the action, and prints it.
   func perform(_ action: LabAction, _ fields: Record = [:], at word: Word?) async throws {
     let lab = try lab
     do throws(EtcdError) {
@@ -249,7 +248,8 @@ private struct LabControl {
     invocation.report(invocation.sentence(action.text, plainly: action.plainText), fields)
   }
 
-  /// True if the argument is the keyword `all`. In a script, `all` may instead be the name for a new, unnamed member.
+  /// True if the only argument is the keyword `all`. The word is a node name instead if a member has that name, or if
+  /// the command was not typed at the prompt and a new member is still waiting for its name.
   var meansAllNodes: Bool {
     get throws(ShellError) {
       guard words.map(\.text) == ["all"] else { return false }
@@ -263,7 +263,7 @@ private struct LabControl {
     try lab.members.filter { $0.condition == condition && !$0.name.isEmpty }.map(\.name)
   }
 
-  /// Stopped nodes go first, because a new member needs a running node to join.
+  /// The stopped nodes, then the unstarted ones. The order matters, because a new member needs a running node to join.
   private func namesToStart() throws(ShellError) -> [String] { try names(.stopped) + names(.unstarted) }
 
   func startAll() async throws {
@@ -280,7 +280,8 @@ private struct LabControl {
     }
     let deadline = ContinuousClock.now + (CommandTimeout.current ?? .seconds(30))
     let nodes = try names(.up)
-    // Limit each attempt to a second, because a read that was sent to the old leader is never answered.
+    // Wait until each node serves reads. Limit each attempt to a second, because a read that was sent to the old leader
+    // is never answered.
     for name in nodes {
       while await CommandTimeout.$current.withValue(.seconds(1), operation: { await !isServing(name) }) {
         guard ContinuousClock.now < deadline else {
@@ -341,8 +342,8 @@ private struct LabControl {
     return (from, to)
   }
 
-  /// Reads the groups of a partition. Without a `|`, spaces separate groups if all nodes are listed, or if a line at
-  /// the prompt also has commas. Otherwise, spaces separate nodes.
+  /// Parses the groups of a partition. Without a `|`, spaces separate groups if all started nodes are listed, or if the
+  /// command was typed at the prompt and a group contains a comma. Otherwise, spaces separate the nodes of one group.
   func groups() async throws -> [[String]] {
     var groups = try await groupsBetweenBars()
     guard groups.count == 1 else { return groups }

@@ -121,7 +121,7 @@ private enum CheckFlags {
   }
 }
 
-/// A load on keys under a prefix that nothing else uses.
+/// Runs a `check` or `bench` workload on keys under an unused prefix, and deletes those keys afterwards.
 struct LoadTest: Sendable {
   let invocation: Invocation
   let prefix: Data
@@ -173,7 +173,7 @@ struct LoadTest: Sendable {
     } catch {
       failure = error
     }
-    // Runs in a new task, because this one may have been cancelled.
+    // Clean up in a new task, because the current task may have been cancelled.
     try await Task { try await cleanUp() }.value
     if let failure { throw failure }
     guard let result = checkResult.withLock({ $0 }) else { throw CancellationError() }
@@ -188,7 +188,7 @@ struct LoadTest: Sendable {
     } catch {
       return invocation.reportRow("FAIL: Cleanup failed during key deletion: ERROR(\(error.message))")
     }
-    // Read the flags through `invocation.flags`, because `bench` shares this code and doesn't declare them.
+    // Use `invocation.flags`, which tolerates undeclared flags, because `bench` shares this code and lacks these two.
     if invocation.flags[CheckFlags.compacts] {
       let revision = deleted.header.revision
       invocation.announce("Compacting with revision \(revision)")

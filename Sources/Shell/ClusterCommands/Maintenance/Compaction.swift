@@ -33,7 +33,7 @@ extension Command {
           $0.physical = invocation[isPhysical]
         })
     } catch {
-      // Wrap the error in a `ShellError`. For a bare `EtcdError`, the shell would add advice that is meant for reads.
+      // Both paths wrap the error in a `ShellError`. To a bare `EtcdError`, the shell would add advice meant for reads.
       guard error.is(.futureRevision), let current = try? await invocation.etcd.currentRevision() else {
         throw ShellError(error)
       }

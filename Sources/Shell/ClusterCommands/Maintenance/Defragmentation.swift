@@ -46,7 +46,7 @@ extension Command {
         let backend = try await OfflineBackend(directory: directory, until: invocation.lockDeadline)
         let (before, after) = try await invocation.cancellingOnSignal { try backend.rewrite() }
         invocation.reportRow(["folder": .text(directory), "size_before": .count(before), "size": .count(after)]) {
-          // As text, the result goes to standard error instead.
+          // Text formats print nothing here. The sentence below reports the result on standard error.
         }
         return invocation.console.writeErrorLine(
           "finished defragmenting directory \(directory) from \(sizeText(Int64(before))) to \(sizeText(Int64(after)))")
@@ -63,7 +63,8 @@ extension Command {
     if try await isRolling(options.mode, on: invocation.etcd) {
       return try await RollingDefragmentation.run(for: invocation)
     }
-    if options.isDryRun { throw DefragOptions.dryRunRefusal(invocation) }  // The cluster has only one member.
+    // A dry run gets here only in a cluster of one member, for which --rolling is not the default.
+    if options.isDryRun { throw DefragOptions.dryRunRefusal(invocation) }
     try await EndpointDefragmentation(endpoints: invocation.endpoints(), invocation: invocation).run()
   }
 

@@ -83,7 +83,7 @@ private func checkMembers(forDowngradeTo version: String, _ invocation: Invocati
       failure.plainMessage = "cannot downgrade the cluster, because \(name) runs the etch server instead of etcd"
       throw failure
     }
-    // Warn if the member is unreachable or a learner, which never validates. The real request reports other errors.
+    // Warn if the member is unreachable, or is a learner and so can't validate. Leave other errors to the real request.
     if member.isLearner || refusal.code == .unavailable || refusal.code == .deadlineExceeded {
       try invocation.warn("could not check whether \(name) can be downgraded: \(refusal.message)")
     }

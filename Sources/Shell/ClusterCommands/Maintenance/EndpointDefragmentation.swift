@@ -60,7 +60,8 @@ struct EndpointDefragmentation {
       message(failed: failures.count), cause: problem?.cause, remedy: problem?.remedy, run: problem?.commands ?? [])
     let timedOut = failures.filter(\.error.isTimeoutAfterDelivery).map(\.endpoint).joined(separator: ", ")
     if timedOut.isEmpty { return error }
-    // Report the result as unknown even after a response, because etch's own server responds while it defragments.
+    // Report the result as unknown even if the member has responded since. Unlike etcd, etch's own server responds
+    // while it defragments.
     let timeout =
       waitsAfterTimeout
       ? "\(timedOut) responded again after the timeout, but the result is unknown" : Self.timeoutCause(at: timedOut)
@@ -87,9 +88,8 @@ struct EndpointDefragmentation {
     return nil
   }
 
-  /// Waits for a defragmentation to end, by sending a status request, which etcd answers only afterwards.
-  ///
-  /// - Returns: nil if the member has responded, and otherwise the error.
+  /// Waits for a defragmentation to end by sending a status request, which etcd answers only afterwards. Returns nil if
+  /// the member has responded, and otherwise the error.
   private func waitForStatus(of endpoint: String) async throws(CancellationError) -> EtcdError? {
     invocation.console.writeErrorLine("waiting for \(endpoint), which may still be defragmenting")
     do throws(EtcdError) {

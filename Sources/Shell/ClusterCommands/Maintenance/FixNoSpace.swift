@@ -51,6 +51,7 @@ private struct SpaceFix {
     if SpaceRepair.needsOnlyDisarming(cluster) { return try await onlyDisarm(cluster) }
     cluster.contents = try? await Contents(of: etcd)
     let repair = try SpaceRepair(Diagnosis(cluster))
+    // The first reason why writes might fail while one of the members is being defragmented.
     let objection = repair.defragmentation.members.compactMap(cluster.objection(toStopping:)).first
     // Refuse to interrupt the quorum, unless the alarm already blocks writes or the cluster is too small to avoid it.
     if let objection, !cluster.isRaised(.nospace), !cluster.needsEveryVoter {
@@ -181,7 +182,7 @@ private struct SpaceFix {
   }
 
   private func checkWritesWork(_ cluster: Observation, through etcd: any Etcd) async throws {
-    // No key has a negative version, so the put never runs. etcd still checks it against the quota.
+    // Test with a put that never runs, because no key has a negative version. etcd still checks it against the quota.
     let key = Data("health".utf8)
     let trial = TxnRequest.with {
       $0.compare = [

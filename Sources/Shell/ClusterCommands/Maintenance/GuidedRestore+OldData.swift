@@ -37,12 +37,13 @@ extension GuidedRestore {
   }
 
   /// Throws unless the data directory belongs to the member being restored. The member ID in the WAL identifies the
-  /// owner. If the ID is inconclusive, as after a change of address, this machine's etcd configuration is used.
+  /// owner. If the ID is inconclusive, as after a change of address, this machine's etcd configuration decides.
   private func checkOwner() throws(ShellError) {
     let urls = ownMember?.peerURLs ?? []
     func refusal(_ cause: String) -> ShellError {
       data.refusal(cause, remedy: "run this command on the machine of \(restore.name), with its own data directory")
     }
+    // The etcd configuration that uses this directory must match the member by name or by peer URL.
     if let configured = data.installation, !configured.describes(name: restore.name, peerURLs: urls) {
       throw refusal("this machine is configured for \(configured.name ?? "another member"), not for \(restore.name)")
     }
@@ -54,13 +55,14 @@ extension GuidedRestore {
     if let owner {
       let sharedURLs = owner.peerUrls.filter(urls.contains)
       // A matching peer URL proves ownership, unless it is a loopback address, which every machine has.
-      if !sharedURLs.allSatisfy(ClusterIdentity.isLocal) { return }
+      if sharedURLs.contains(where: { !ClusterIdentity.isLocal($0) }) { return }
       let hasCompatibleName = owner.name == restore.name || owner.name.isEmpty
-      // A name alone proves nothing. It needs a matching loopback URL, or the snapshot's record of the same ID.
+      // A compatible name counts only with a matching loopback URL, or if the snapshot has this ID under the same name.
       let isCorroborated = !sharedURLs.isEmpty || inSnapshot?.name == restore.name
       if hasCompatibleName, isCorroborated { return }
     }
-    // The ID is inconclusive. Trust this machine's configuration, unless the data has another member's URLs.
+    // The ID is inconclusive. The first check accepted a matching name, but now the configuration must have the
+    // member's peer URL. Even that is not enough if the data has another member's URLs.
     let isOfOtherMember = restore.initialMembers.contains { $0 != ownMember && $0.peerURLs == owner?.peerUrls }
     if !isOfOtherMember, let configured = data.installation, configured.hasAddress(among: urls) { return }
     if missingSettings != nil {

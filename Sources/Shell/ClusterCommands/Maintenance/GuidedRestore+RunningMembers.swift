@@ -6,12 +6,13 @@ import ShellCore
 import ShellLanguage
 
 extension GuidedRestore {
-  /// Warns if the old cluster is still running, and says what a restore would discard. Runs only on a member's machine.
+  /// Warns if the old cluster is still running, and says what a restore would discard. Does nothing unless this machine
+  /// is fully configured for the member being restored.
   func warnOfRunningMembers() async throws(ShellError) {
     guard let installation, missingSettings == nil else { return }
     let session = invocation.session
     var snapshotMembers = session.localNodes.storedMembers(in: restore.snapshot)
-    // Contact the snapshot's members only if this machine is one of them. It may be from an unrelated cluster.
+    // Contact the snapshot's members only if this machine is one of them, as the snapshot may be from another cluster.
     if !installation.hasAddress(among: snapshotMembers.flatMap(\.peerUrls)) { snapshotMembers = [] }
     let servers = await session.connection.probeConfiguredMembers(
       including: snapshotMembers, reportingTo: invocation.console)

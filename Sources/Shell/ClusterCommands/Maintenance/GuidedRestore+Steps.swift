@@ -4,9 +4,9 @@ import DiskIO
 import EtcdAPI
 import Platform
 
-// The procedure that a guided restore prints. It assumes that all members are installed in the same way.
+// The manual steps that `snapshot restore --member` prints. They assume that all members are installed in the same way.
 extension GuidedRestore {
-  /// - Parameter isRestored: false in a dry run, or if this member's old data has prevented its restore.
+  /// Prints the steps. `isRestored` is false in a dry run, or if this member's old data has prevented its restore.
   func showProcedure(isRestored: Bool, hasAlarm: Bool) {
     if installation?.distribution != nil { return }  // A distribution such as k3s has its own procedure.
     if hasWritesSinceRestore {
@@ -36,9 +36,9 @@ extension GuidedRestore {
     invocation[RestoreFlags.walDirectory].isEmpty ? installation?.dataDirectory : nil
   }
 
-  /// The settings to add if the member needs a network address but this machine configures no peer URL; otherwise nil.
+  /// The settings to add if the member has a non-loopback peer URL but this machine configures none; otherwise nil.
   var missingSettings: JoinSettings? {
-    guard let installation, let ownMember, !ownMember.peerURLs.allSatisfy(ClusterIdentity.isLocal),
+    guard let installation, let ownMember, ownMember.peerURLs.contains(where: { !ClusterIdentity.isLocal($0) }),
       installation.settings["listen-peer-urls"] == nil, installation.settings["initial-advertise-peer-urls"] == nil
     else { return nil }
     let oldMembers = invocation.session.localNodes.storedMembers(in: restore.snapshot)
@@ -52,13 +52,14 @@ extension GuidedRestore {
 
   private var dataNotes: [String] {
     var notes = (contents?.deletions ?? []).map { "note: \($0.namespaceText)" }
-    if let installedDirectory, data.installation == nil {
+    if let installedDirectory, data.installation == nil {  // The user has named a directory that etcd doesn't use.
       notes.append("note: etcd reads only \(installedDirectory), so these steps restore into that directory")
     }
     if restore.revisionBump > 0 {
       return notes + ["The revision jumps to \(revision), so that clients reload their caches."]
     }
-    // Advise a new token, because an earlier restore of this snapshot can't be detected and has the same cluster ID.
+    // Without an installation to inspect, an earlier restore of this snapshot can't be detected. It would have the same
+    // cluster ID, so advise a new token.
     if installation == nil, !invocation.isGiven(RestoreFlags.clusterToken) {
       notes.append(
         "If a cluster has already run from this snapshot, keep its members out with a new --initial-cluster-token.")
@@ -97,7 +98,7 @@ extension GuidedRestore {
     for member in restore.initialMembers {
       let directory = installedDirectory == nil ? path(restore.folder, for: member.name) : ""
       var line = command(restoring: member.name, into: directory, movesOldData: true)
-      // Pass `--local` on only if it has a value.
+      // Repeat the user's `--local=FILE`. A bare `--local` is not needed, because a restore searches the usual places.
       if let local = invocation.session.connection.localArgument, local != "--local" { line = "\(local) \(line)" }
       steps.append(ManualStep(text: "On \(member.text), restore.", commands: [invocation.etchAsRoot(line)]))
     }
@@ -132,7 +133,7 @@ extension GuidedRestore {
   }
 
   private var finalSteps: [ManualStep] {
-    // Check the cluster ID, because only members restored from this snapshot have it, unless the user chose the token.
+    // The check includes the cluster ID. Unless the user chose the token, only members from this snapshot have that ID.
     let conditions = [
       "cluster(id)=\(memberText(clusterID))", "and", "cluster(revision)>\(revision - 1)", "and",
       "cluster(health)=healthy",
@@ -158,11 +159,9 @@ extension GuidedRestore {
     return steps + [ManualStep(text: "Take a new backup.\(addition)")]
   }
 
-  /// The current `snapshot restore` command, adapted to the member `name`.
-  ///
-  /// - Parameter directory: empty for the default.
+  /// The current `snapshot restore` command, adapted to the member `name`. An empty `directory` omits `--data-dir`.
   private func command(restoring name: String, into directory: String, movesOldData: Bool = false) -> SuggestedCommand {
-    // To keep the command short, omit --member if --initial-cluster lists only this member.
+    // To keep the command short, omit --member where --move-old-data infers it from a one-member --initial-cluster.
     let isNameImplied = movesOldData && hasExplicitMemberList && otherMembers.isEmpty
     var arguments = isNameImplied ? [] : ["--member", name]
     let wal = path(invocation[RestoreFlags.walDirectory], for: name)

@@ -6,7 +6,7 @@ import ShellLanguage
 
 /// Implements `snapshot restore --member`. Settings that no flag specifies are derived from the snapshot.
 struct GuidedRestore {
-  /// The amount that etcd's recovery guide recommends. It covers a week of 1,500 writes per second.
+  /// The `--bump-revision` that etcd's recovery guide recommends. It covers a week of 1,500 writes per second.
   static let kubernetesRevisionBump: Int64 = 1_000_000_000
 
   let invocation: Invocation
@@ -43,11 +43,12 @@ struct GuidedRestore {
       return
     }
     setRevisionBump(Self.kubernetesRevisionBump, fingerprint)
-    // After an earlier restore, the default bump may be too small. But all members need the same one, so raise it
-    // only in printed steps, which pass it to every member, and never while replacing this member's data.
+    // After an earlier restore, the default bump may be too small. All members need the same bump, so raise it only for
+    // the printed instructions, which pass it to every member, and never while replacing this member's data.
     let replacesData = invocation[RestoreFlags.movesOldData] && !invocation[RestoreFlags.dryRun]
     guard data.hasEverExisted, !replacesData else { return }
-    // If this member was just restored, `required` is one step above its bump. Try that bump first, to keep it.
+    // If this member was just restored, `required` exceeds the bump of that restore by `kubernetesRevisionBump`. Try
+    // the lower bump first, and keep it if the data matches, so that a repeated command prints the same steps.
     let required = requiredRevisionBump
     setRevisionBump(max(Self.kubernetesRevisionBump, required - Self.kubernetesRevisionBump), fingerprint)
     if !isAlreadyRestored { setRevisionBump(required, fingerprint) }
@@ -56,7 +57,7 @@ struct GuidedRestore {
   private mutating func setRevisionBump(_ bump: Int64, _ fingerprint: [UInt8]) {
     restore.revisionBump = bump
     if invocation.isGiven(RestoreFlags.clusterToken) { return }
-    // Members with different data or revisions must not form a cluster, so the token depends on both.
+    // Derive the token from the snapshot and the bump, so that members that differ in either can't form a cluster.
     let digest = SHA256.hash(data: fingerprint + Array(" \(bump)".utf8))
     restore.clusterToken = "restored-\(digest.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) })"
   }
@@ -65,7 +66,7 @@ struct GuidedRestore {
   var clusterID: UInt64 { invocation.session.localNodes.clusterID(restore) }
   var revision: Int64 { snapshotRevision + restore.revisionBump }
 
-  /// The data that the member uses, which may not be the directory to restore into.
+  /// The data directory that the member is configured with. It may differ from the directory to restore into.
   var configuredData: MemberData { MemberData(at: installation?.dataDirectory ?? data.path, on: nil) }
 
   var isAlreadyRestored: Bool { state(of: data) != .notRestored }
@@ -81,6 +82,7 @@ struct GuidedRestore {
   /// Whether `data` is from an identical restore, and if so, whether keys, users or roles have changed since.
   private func state(of data: MemberData) -> DataState {
     let database = SnapshotFile(path: data.databasePath)
+    // A matching cluster ID proves a restore only if the restore creates new IDs.
     guard data.header?.clusterID == clusterID, !invocation.session.localNodes.reusesIDs(restore),
       let current = try? database.revision(), current >= revision
     else { return .notRestored }
@@ -89,7 +91,8 @@ struct GuidedRestore {
     return hasSameAuth ? .restored : .changedSinceRestore
   }
 
-  /// The flags that make a second restore of the snapshot differ from the first: a new bump, or else a new token.
+  /// The flags that make a second restore of the snapshot differ from the first: a new token if the bump is 0 or is
+  /// already the required one, and otherwise the required bump.
   var flagsToRestoreAgain: [String] {
     if restore.revisionBump == 0 || restore.revisionBump == requiredRevisionBump {
       return [RestoreFlags.clusterToken.spelling, "after-\(memberText(clusterID).prefix(8))"]
@@ -143,10 +146,9 @@ struct GuidedRestore {
     return configured.distribution != nil && hasKubernetesData
   }
 
-  /// The revision of the data that the member has now.
   private var configuredRevision: Int64? { try? SnapshotFile(path: configuredData.databasePath).revision() }
 
-  /// A bump that exceeds the bumps of all earlier restores since the snapshot by `kubernetesRevisionBump`.
+  /// The bump that the member's data calls for: `kubernetesRevisionBump`, plus the estimated bumps of earlier restores.
   private var requiredRevisionBump: Int64 {
     let step = Self.kubernetesRevisionBump
     let revisionsSinceSnapshot = max(0, (configuredRevision ?? 0) - snapshotRevision)

@@ -58,17 +58,15 @@ struct RecentChanges {
   var first: Int64
   var last: Int64
 
-  /// Replays the newest revisions of all keys. A watch on a prefix wouldn't do: if the last revision changed another
-  /// key, nothing would mark the end.
-  ///
-  /// - Parameter revision: the last one to read; 0 for the newest.
+  /// Replays `revisionCount` revisions up to `revision` (0 for the newest). The watch covers all keys, because a watch
+  /// on a prefix would get no event to mark the end if the last revision changed a key outside the prefix.
   static func read(_ revisionCount: Int64, upTo revision: Int64, from etcd: any Etcd) async throws -> RecentChanges {
     // This read also validates `revision`: etcd rejects a compacted or future revision.
     let request = RangeRequest(KeyRange.all, at: revision) { $0.countOnly = true }
     let newest = try await etcd.range(request).header.revision
     let last = revision == 0 ? newest : revision
     let firstWriteRevision: Int64 = 2
-    // Reads at least two revisions. A compaction at the last revision would otherwise leave nothing to replay.
+    // Read at least two revisions. A compaction at the last revision would otherwise leave nothing to replay.
     var history = RecentChanges(first: max(firstWriteRevision, last - max(2, revisionCount) + 1), last: last)
     // If the start has been compacted, retry from the oldest remaining revision.
     while history.first <= history.last, let compactedRevision = try await history.countChanges(from: etcd) {

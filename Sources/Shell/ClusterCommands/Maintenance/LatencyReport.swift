@@ -43,6 +43,7 @@ struct LatencyReport {
       let label = Timing.text(.seconds(limit))
       let bar = String(repeating: "=", count: (count * Self.maxBarWidth + largest - 1) / largest)  // Rounded up.
       let number = String(count)
+      // Right-align the label in 9 columns and the number in 8.
       text += String(repeating: " ", count: max(0, 9 - label.columnCount)) + label + "  " + bar
       text += String(repeating: " ", count: Self.maxBarWidth - bar.count + max(0, 8 - number.count)) + number + "\n"
     }

@@ -10,7 +10,7 @@ struct Load: Sendable {
   var clients: Int
   /// Calls per second; nil for no limit.
   var rate: Int?
-  /// Starts no call after this time; nil for no limit.
+  /// How long to keep starting calls; nil for no limit.
   var duration: Duration?
   /// The number of calls; nil for no limit.
   var count: Int?
@@ -37,7 +37,6 @@ struct Load: Sendable {
     }
   }
 
-  /// Numbers the calls of all clients.
   private final class CallCounter: Sendable {
     private let count = Atomic<Int>(0)
 

@@ -78,7 +78,7 @@ private func openDestination(at endpoints: [String], _ invocation: Invocation) a
   return destination
 }
 
-/// Tells the user if `--rev` is ahead of the source, which suggests that the source was wiped or restored.
+/// Tells the user if `--rev` is beyond the source's next revision, a sign that the source was wiped or restored.
 private func informIfSourceIsBehind(_ start: Int64, _ invocation: Invocation) async throws {
   guard start > 1, let revision = try? await invocation.etcd.currentRevision(), revision + 1 < start else { return }
   try invocation.session.notePossibleMistake(

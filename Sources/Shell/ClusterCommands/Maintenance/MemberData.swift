@@ -13,10 +13,10 @@ import ShellLanguage
 ///     restoring/member/    new data, until it is complete
 ///     old-data-1/member/   the earlier contents
 ///
-/// Everything stays inside the directory, because that may be a mount point, and only a rename is atomic.
+/// Everything stays inside the data directory, which may be a mount point, so that each move is an atomic rename.
 struct MemberData {
   static let flagName = "move-old-data"
-  /// The kubelet looks at its manifests every 20 seconds, and then gives a pod 30 seconds to exit.
+  /// How long to wait for a stopped pod. The kubelet reads its manifests every 20 seconds, then allows 30 for the exit.
   private static let podExitTime = Duration.seconds(60)
   /// How long to wait for an exit if no pod is being stopped. This is long enough for a member in a crash loop.
   private static let exitTime = Duration.seconds(5)
@@ -101,9 +101,8 @@ struct MemberData {
     }
   }
 
-  /// Moves the old data aside, once its replacement is complete.
-  ///
-  /// - Parameter write: creates a data directory at the given path; nil leaves the member without data.
+  /// Moves the old data aside once the new data is complete. `write` creates the new data directory at the given path;
+  /// nil leaves the member without data.
   func replace(for invocation: Invocation, with write: ((String) throws -> Void)? = nil) async throws {
     try await waitUntilUnused(for: invocation)
     try create(path)
@@ -142,7 +141,7 @@ struct MemberData {
     guard geteuid() == 0, let name = installation?.user,
       let user = (getpwnam(name) ?? uid_t(name).flatMap(getpwuid))?.pointee
     else { return }
-    // Follow a symbolic link only for the data directory itself. One inside it could redirect root's `chown`.
+    // Follow a symbolic link only for the data directory itself. A link inside it could redirect root's `chown`.
     let target = directory == path ? PosixDisk.resolvingSymlinks(path) : directory
     if lchown(target, user.pw_uid, user.pw_gid) != 0 { throw DiskError(.create, directory, errno: errno) }
   }

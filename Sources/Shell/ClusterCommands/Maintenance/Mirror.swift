@@ -38,7 +38,7 @@ final class Mirror: Sendable {
     /// An upper bound for the destination's revision before the current write. If it is less than
     /// `destinationRevision`, the destination was wiped or restored.
     var revisionBeforeWrite = Int64.max
-    /// The batches of the current write that the destination has confirmed.
+    /// The transactions of the current `write` that the destination has confirmed. Each step changes one key.
     var confirmed: [[ChangeSet.Step]] = []
     var isWriting = false
   }
@@ -73,7 +73,8 @@ final class Mirror: Sendable {
     if isResuming { progress.withLock { $0.resumeRevision = start } }
     try await checkDestination()
     var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] steps, revision in
-      // Subtract 1 only after a put, which always creates a revision. A deletion may find nothing to delete.
+      // Called for each confirmed transaction. Infer the revision before it: a put always creates a revision, so
+      // subtract 1. A deletion may have found nothing to delete, so subtract nothing.
       let hasPut = steps.contains { step in step.changes.contains { $0.new != nil } }
       progress.withLock { progress in
         progress.revisionBeforeWrite = min(progress.revisionBeforeWrite, hasPut ? revision - 1 : revision)
@@ -92,7 +93,8 @@ final class Mirror: Sendable {
 
   /// Throws if the destination's revision has decreased, which means that it was wiped or restored.
   func checkDestination() async throws(EtcdError) {
-    // Skip this during a write, which has its own check. A request behind it could time out and close the connection.
+    // Skip this check during a write, which checks the revision itself. A request that is queued behind the write could
+    // time out and close the connection.
     if progress.withLock({ $0.isWriting }) { return }
     let knownRevision = progress.withLock { $0.destinationRevision }
     guard let revision = try? await destination.currentRevision() else { return }
@@ -127,8 +129,8 @@ final class Mirror: Sendable {
       try await source.watchInParts(WatchCreateRequest(KeyRange(prefix: prefix), from: first))
     }
     defer { watch.cancel() }
-    // Check that the source wasn't restored during the initial copy. Confirm a low revision with a read, because
-    // the watch may be on a member that lags behind.
+    // Check that the source wasn't restored during the initial copy. If the watch reports a revision before the copy,
+    // confirm that with a read, because the watch may be on a member that lags behind.
     let lastCopied = first - 1
     let revision = try await watch.next().header.revision
     if !isResuming, revision < lastCopied, try await source.currentRevision() < lastCopied {
@@ -139,7 +141,8 @@ final class Mirror: Sendable {
       do {
         events = try await watch.next().events[...]
       } catch {
-        // Resume from the watch's position. It advances even without events, so it is less likely to be compacted.
+        // Save the watch's position as the resume revision, unless that was cleared. The position advances even without
+        // events, so it is less likely to be compacted.
         if let next = watch.remote?.nextRevision { progress.withLock { $0.resumeRevision? = next } }
         throw error
       }
@@ -152,14 +155,14 @@ final class Mirror: Sendable {
     }
   }
 
-  /// Writes steps without conditions, so that they can be written again after a failure.
+  /// Writes the steps, retrying during an outage of the destination. Steps have no conditions, so they can be repeated.
   private func write(_ steps: [ChangeSet.Step], by writer: inout ChangeWriter) async throws {
     var knownRevision = progress.withLock { $0.destinationRevision }
     progress.withLock { $0.isWriting = true }
     defer { progress.withLock { $0.isWriting = false } }
     do {
       try await retrying(hasAnswered: knownRevision > 0, reportingTo: destinationOutage) {
-        // A retry skips the confirmed batches, so it must notice if the destination has lost them in the meantime.
+        // A retry skips the confirmed transactions, so first check that the destination has not lost them.
         knownRevision = try checkWrites(of: writer, follow: knownRevision)
         for step in unconfirmed(among: steps) { try await writer.add(step) }
         try await writer.flush()
@@ -175,9 +178,8 @@ final class Mirror: Sendable {
     }
   }
 
-  /// Throws if a batch since the last check found the destination at a revision below `knownRevision`.
-  ///
-  /// - Returns: the revision that the next batches must follow.
+  /// Throws if a transaction since the last check found the destination at a revision below `knownRevision`. Otherwise
+  /// returns the newest known revision of the destination, for the next check.
   private func checkWrites(of writer: ChangeWriter, follow knownRevision: Int64) throws(EtcdError) -> Int64 {
     let revisionBeforeWrite = progress.withLock { exchange(&$0.revisionBeforeWrite, with: .max) }
     if revisionBeforeWrite < knownRevision { throw .destinationWentBack }
@@ -190,14 +192,14 @@ final class Mirror: Sendable {
     var keys = KeySet(keys: confirmed.joined().map { $0.changes[0].key })
     var rest: [ChangeSet.Step] = []
     for step in steps {
-      // One revision can delete a key and put it again. A confirmation then counts only for the first step.
+      // Remove a matched key, so that it confirms only one step. One revision can delete a key and then put it again.
       let isConfirmed = keys.remove(HashedKey(step.changes[0].key)) != nil
       if !isConfirmed { rest.append(step) }
     }
     return rest
   }
 
-  /// Retries `call` while the cluster is unavailable. Fails at once if it never answered, as its address may be wrong.
+  /// Retries `call` while the cluster is unavailable. Unless `hasAnswered`, fails at once, as the address may be wrong.
   private func retrying<Value>(
     hasAnswered: Bool, reportingTo outage: Outage, _ call: () async throws -> Value
   ) async throws -> Value {
@@ -216,7 +218,7 @@ final class Mirror: Sendable {
     }
   }
 
-  /// - Parameter value: nil for a deletion.
+  /// The step that puts the source's `key` under the destination prefix, or deletes it there if `value` is nil.
   private func step(_ key: Data, _ value: Data?) -> ChangeSet.Step {
     let name = destinationPrefix + key.dropFirst(prefix.count)
     return ChangeSet.Step(changes: [KeyChange(key: name, new: value.map { KeyValue(name, $0) })])

@@ -10,7 +10,7 @@ struct MirrorEnding {
 
   /// - Parameter failure: nil if a signal has stopped the mirror.
   func report(_ failure: (any Error)?) throws {
-    // Attach the advice to the error. After an interruption no error is shown, so print the advice instead.
+    // Attach the advice on resuming to the error. After an interruption no error is shown, so print the advice instead.
     if let failure, !Task.isCancelled { throw explained(failure) }
     if let advice {
       // Start a new line after the ^C that the terminal has echoed.
@@ -24,7 +24,7 @@ struct MirrorEnding {
     let destinationError = (failure as? Mirror.DestinationError).map { explained(atDestination: $0.reason) }
     guard let advice else { return destinationError ?? failure }
     var error = destinationError ?? ShellError(any: failure)
-    // Drop the source's remedy, such as using a later revision, because it doesn't help a mirror that cannot resume.
+    // If the mirror cannot resume, drop the remedy of a source error, such as using a later revision. It wouldn't help.
     let isFromSource = failure is EtcdError
     if isFromSource, mirror.resumeRevision == nil { error.remedy = nil }
     error.remedy = [error.remedy, advice.text].compactMap(\.self).joined(separator: "; ")
@@ -38,7 +38,8 @@ struct MirrorEnding {
     let problem = "cannot write to the destination \(invocation.words[0].shown)"
     error.cause = [problem, reason.cause].compactMap(\.self).joined(separator: ": ")
     let namesFlagOrCommand = !error.commands.isEmpty || error.remedy?.contains(/--|`/) == true
-    // A suggested flag or command would apply to the source. Advice on the size limit holds for either cluster.
+    // Keep a remedy only if it names no flag or command, which would apply to the source, or if it is about the size
+    // limit, which holds for either cluster.
     let remedyFitsDestination = !namesFlagOrCommand || reason.isTooLarge
     error.commands = []
     if reason.is(.noSpace) {

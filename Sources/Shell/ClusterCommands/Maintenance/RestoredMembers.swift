@@ -12,9 +12,10 @@ struct RestoredMembers {
   private(set) var omitted: [Member] = []
   /// True if `voters` includes members that have no name in the snapshot, under guessed names.
   private var hasAssumedNames = false
-  /// True if restoring any member from this snapshot selects the same voters, though perhaps under other assumed names.
+  /// True if every member's restore selects the same voters from this snapshot, so that none needs `--initial-cluster`.
+  /// The guessed names may still differ.
   private(set) var areSameEverywhere = true
-  /// The voters including those without a name; nil unless such a voter was omitted.
+  /// All voters of the snapshot, including the unnamed ones; nil if `voters` already has them all.
   private(set) var allVoters: [InitialMember]?
 
   init(_ list: LocalNodes.MemberList, for restore: SnapshotRestore, on installation: Installation?) throws(ShellError) {
@@ -22,10 +23,12 @@ struct RestoredMembers {
       (member: member, name: Self.name(of: member, among: list.members, restoring: restore.name, installation))
     }
     let unnamed = candidates.filter(\.member.name.isEmpty)
-    // An unnamed member has normally never started, and is omitted. But if the list is outdated, or the user is
-    // restoring an unnamed member, a missing name proves nothing, so all voters are included.
+    // An unnamed member has normally never started, and is omitted. But a missing name proves nothing if the user is
+    // restoring an unnamed member, or if the list is outdated (etcd 3.5.1 to 3.5.19 don't record the names of added
+    // members). All voters are then included.
     hasAssumedNames = !unnamed.isEmpty && (list.isOutdated || unnamed.contains { $0.name == restore.name })
-    // With a current list, the restore of a named member would omit the unnamed voters, so the results would differ.
+    // The selections differ only if unnamed voters were included just because this member is one of them. The restore
+    // of a named member would omit them.
     areSameEverywhere = list.isOutdated || !hasAssumedNames
     let included = candidates.filter { hasAssumedNames || !$0.member.name.isEmpty }
     voters = Self.initialMembers(included)
@@ -50,7 +53,7 @@ struct RestoredMembers {
     return hasUniqueHost ? member.host : memberText(member.id)
   }
 
-  /// Sorts the members and removes duplicates. After a restore by etcdctl 3.4, each is listed under two IDs.
+  /// Sorts the members and removes duplicates. After a restore by etcdctl 3.4, each member is listed under two IDs.
   private static func initialMembers(_ members: [(member: Member, name: String)]) -> [InitialMember] {
     var result: [InitialMember] = []
     for (member, name) in members.sorted(by: { $0.name < $1.name }) {

@@ -78,7 +78,7 @@ extension SnapshotFile {
       if kv.key.suffix(systemNamespace.count) == systemNamespace { hasSystemNamespace = true }
       let parentName = kv.key.split(separator: DirectoryPath.separator).dropLast().last
       guard parentName == Data("namespaces".utf8) else { return }
-      // Records are in revision order. A version without a deletion mark cancels any earlier mark.
+      // Records are in revision order. A version that isn't marked for deletion cancels the mark of an earlier version.
       guard var deletion = PendingDeletion(kv) else {
         deletions[kv.key] = nil
         unmarkedKeys.insert(kv.key)

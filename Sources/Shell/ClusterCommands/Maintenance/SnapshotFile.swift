@@ -14,15 +14,13 @@ import ShellOutput
 struct SnapshotFile {
   static let digestSize = SnapshotDigest.size
   static let sectorSize = 512
-  /// The key of a deletion: the main revision (8 bytes), `_`, the sub-revision (8 bytes) and `t`.
+  /// The size of a tombstone's key: the main revision (8 bytes), `_`, the sub-revision (8 bytes) and `t`.
   private static let tombstoneKeySize = 18
 
   let path: String
   let disk = PosixDisk()
 
-  /// Replaces the file once the whole stream has arrived and was verified.
-  ///
-  /// - Returns: the version of the server; empty before etcd 3.6.
+  /// Replaces the file once the whole stream is verified. Returns the server's version, which is empty before etcd 3.6.
   func write(_ stream: ResponseStream<SnapshotResponse>) async throws -> String {
     do {
       let file = try AtomicFile(path)
@@ -34,9 +32,8 @@ struct SnapshotFile {
     }
   }
 
-  /// Passes the stream's bytes to `write`. Throws at the end if they don't match their SHA-256.
-  ///
-  /// - Returns: the version of the server; empty before etcd 3.6.
+  /// Passes the stream's bytes to `write`, and throws at the end if they don't match their SHA-256. Returns the
+  /// server's version, which is empty before etcd 3.6.
   static func receive(
     _ stream: ResponseStream<SnapshotResponse>, _ write: ([UInt8]) async throws -> Void
   ) async throws -> String {

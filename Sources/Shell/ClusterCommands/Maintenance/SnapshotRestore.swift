@@ -82,7 +82,8 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
   let options = try RestoreOptions(invocation)
   var restoration = options.restoration
   let isDryRun = invocation[RestoreFlags.dryRun]
-  if options.movesOldData || isDryRun, options.isGuided, !invocation.isGiven(RestoreFlags.dataDirectory) {
+  let defaultsToConfiguredDirectory = options.isGuided && (options.movesOldData || isDryRun)
+  if defaultsToConfiguredDirectory, !invocation.isGiven(RestoreFlags.dataDirectory) {
     restoration.folder = try MemberData.configuredPath(
       in: installation, remedy: "run this command as root on the member's machine, or pass --data-dir")
   }
@@ -114,8 +115,8 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
     do {
       invocation.report(restoration, as: try invocation.session.localNodes.restore(restoration))
     } catch {
-      // If old data is in the way, print the steps that move it aside. They support neither --wal-dir nor
-      // distributions such as k3s.
+      // With --member, print the steps that move old data aside, if the directory has held data or is the parent of the
+      // configured data directory. The steps support neither --wal-dir nor distributions such as k3s.
       guard let guide, data.hasEverExisted || guide.configuredData.isDirectChild(of: data.path),
         guide.installation?.distribution == nil, !invocation.isGiven(RestoreFlags.walDirectory)
       else { throw error }
@@ -174,12 +175,13 @@ private func warnings(about alarms: Set<AlarmType>) -> [String] {
   return warnings
 }
 
-/// A warning if etcdutl's defaults give an unreachable peer URL or reuse the old IDs. Scripts rely on these defaults.
+/// A warning if etcdutl's defaults give an unreachable peer URL or reuse the old IDs. It is not an error, because
+/// scripts rely on these defaults.
 private func warningAboutDefaults(in restore: SnapshotRestore, _ invocation: Invocation) -> String? {
   let defaultURL = RestoreFlags.defaultPeerURL
   if restore.initialMembers.flatMap(\.peerURLs) == [defaultURL] {
     let oldMembers = (try? invocation.session.localNodes.members(restore.snapshot).members) ?? []
-    // A standalone server with the default settings has no peers.
+    // Don't warn if the snapshot is from a standalone server with the default settings, which has no peers.
     if oldMembers.allSatisfy({ $0.peerUrls == [defaultURL] }) { return nil }
     if !invocation.isGiven(RestoreFlags.cluster), invocation.restoredMember == nil {
       let names = Set(oldMembers.map { $0.name.isEmpty ? $0.host : $0.name }).sorted().joined(separator: ", ")
@@ -208,13 +210,13 @@ private struct RestoreOptions: CommandOptions {
     isGuided = arguments.restoredMember != nil
     movesOldData = arguments[RestoreFlags.movesOldData]
     if arguments.conventions.needsDataDirectory { try arguments.require(RestoreFlags.dataDirectory) }
-    // Refuse an empty --data-dir only with --member. Without it, an empty value selects the default, as in etcdutl.
+    // Refuse an empty --data-dir only with --member. Otherwise an empty value selects the default, as in etcdutl.
     if isGuided, arguments.given(RestoreFlags.dataDirectory) == "" {
       throw ShellError.badArguments(
         "--data-dir requires a path, but its value is empty", remedy: "specify the data directory to create",
         at: arguments.word(of: RestoreFlags.dataDirectory))
     }
-    if movesOldData, !isGuided || arguments.isGiven(RestoreFlags.walDirectory) {
+    if movesOldData && (!isGuided || arguments.isGiven(RestoreFlags.walDirectory)) {
       throw ShellError.badArguments(
         "--\(MemberData.flagName) requires --member, and cannot be combined with --wal-dir",
         remedy: "pass `--member NAME`, or move the old data yourself")

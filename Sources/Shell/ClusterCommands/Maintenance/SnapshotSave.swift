@@ -144,7 +144,7 @@ extension Etcd {
     let nodes = zip(endpoints, answers).compactMap { endpoint, status in
       status.map { (endpoint: endpoint, status: $0) }
     }
-    // Choose the highest term, because a leader that was cut off may still claim to lead in an older one.
+    // Choose the leader with the highest term, because a partitioned leader may still claim to lead in an older term.
     let leaders = nodes.filter { $0.status.leader == $0.status.header.memberID }
     if let leader = leaders.max(by: { $0.status.raftTerm < $1.status.raftTerm }) { return leader.endpoint }
     return nodes.max { $0.status.raftAppliedIndex < $1.status.raftAppliedIndex }?.endpoint

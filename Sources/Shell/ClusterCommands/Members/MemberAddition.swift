@@ -19,11 +19,12 @@ struct MemberAddition {
     // Check the peer URLs first. If the addition loses quorum, a wrong URL can no longer be corrected.
     let urlWarnings = session.node.isEmbedded ? [] : PeerURLWarning.all(forAdding: urls, to: members)
     try invocation.warn(of: urlWarnings)
-    // Adding a second voter loses quorum until it starts. By default, this is the only such addition that etcd allows.
+    // Adding a second voter loses quorum until it starts. By default, etcd refuses other additions that lose quorum.
     let isSecondVoter = !options.isLearner && members.count { !$0.isLearner } == 1
-    let isInteractiveLab = session.isTypedAtPrompt && session.node.lab != nil
+    let isInteractiveLab = session.isTypedAtPrompt && session.node.lab != nil  // A lab is an embedded cluster.
+    // `canGrow` means that this command may turn a standalone embedded node into an embedded cluster.
     if session.canGrow || isInteractiveLab { try checkIsNewName(name, among: members) }
-    if isSecondVoter, session.canGrow {  // A standalone embedded node is about to become a cluster.
+    if isSecondVoter, session.canGrow {
       if !session.jobs.all.isEmpty {
         invocation.note(
           "locks and leases end if the cluster has no quorum for longer than their TTL; --wait avoids that")
@@ -132,7 +133,8 @@ struct MemberAddition {
     }
   }
 
-  /// Whether previously added members may be starting. At the prompt, this is assumed only after `lab start`.
+  /// Whether previously added members may be starting. A script may always be starting them. At the prompt, this is
+  /// assumed only in an embedded cluster in which `lab start` has been run for every new member.
   private var mayMembersBeStarting: Bool {
     guard session.mode == .prompt else { return true }
     guard let lab = session.node.lab else { return false }

@@ -30,6 +30,7 @@ struct MemberRemoval {
     if let impact = cluster.removalImpact(ofMember: id) {
       try await invocation.confirm("\(impact). Remove the member?")
     }
+    // If nobody was asked, as in a script, refuse a certain loss of quorum unless --yes is given.
     if !invocation.asksForConfirmation, !invocation[Confirmation.yes], let loss = cluster.lossOfQuorum(byRemoving: id) {
       throw ShellError(
         "removing \(cluster.name(of: id)) would cost the quorum",
@@ -41,10 +42,12 @@ struct MemberRemoval {
       throw EtcdError.memberNotEnoughStarted.explained(
         cause: "\(cluster.name(of: id)) is the only voting member", remedy: "add another member first")
     }
+    // Prefer one of the user's endpoints that belongs to another member.
     if let endpoint = cluster.endpointForChange(avoiding: id) {
       return try await invocation.etcd.call(RPCs.memberRemove, request, at: endpoint)
     }
-    // None of the user's endpoints is suitable, so try the client URLs that the other members advertise.
+    // Otherwise, try the client URLs that the other members advertise. If those can't be used either, `endpoint` is
+    // nil, and the request goes through the user's endpoints, possibly to the member being removed.
     let client = try await ClusterClient(for: invocation, after: cluster)
     let otherEndpoints = cluster.serving.filter { $0.member?.id != id }.map(\.endpoint)
     let endpoint = otherEndpoints.first(where: client.discovered.contains)

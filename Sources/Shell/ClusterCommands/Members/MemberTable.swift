@@ -3,8 +3,8 @@ import EtcdAPI
 import ShellOutput
 
 extension Observation {
-  /// `member list` on a terminal. The list only says that a member has started at some time, so the status column comes
-  /// from this observation.
+  /// The table for `member list` on a terminal. etcd's list only says whether a member has ever started, so the status
+  /// column comes from this observation.
   func table(of members: [Member]) -> Records {
     let rows = members.map { member -> [Records.Field] in
       [

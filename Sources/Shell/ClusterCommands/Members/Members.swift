@@ -40,7 +40,7 @@ extension Command {
       try Task.checkCancellation()
       return try invocation.show(cluster.table(of: response.members))
     }
-    // etcdctl's formats don't show the leader, so don't request it for them.
+    // Request the leader only for the formats that show it. etcdctl's formats don't.
     let needsLeader = [.ndjson, .yaml].contains(invocation.format)
     let leader = needsLeader ? await etcd.leader() : nil
     try await invocation.show(.memberList(response, leader: leader ?? 0))
@@ -205,7 +205,7 @@ extension Etcd {
 }
 
 extension Invocation {
-  /// Corrects the URLs of a single embedded node, which records etcd's defaults but listens only at `--listen`.
+  /// Corrects the URLs of a standalone embedded node, which records etcd's default URLs but listens only at `--listen`.
   func withActualAddresses(_ members: [Member]) -> [Member] {
     let node = session.node
     guard node.isEmbedded, node.lab == nil, members.count == 1 else { return members }
@@ -233,6 +233,7 @@ extension Invocation {
     let list = await outcome { () async throws(EtcdError) in try await etcd.memberList(MemberListRequest()).members }
     let members = try? list.get()
     let id = UInt64(word.text, radix: 16)
+    // Treat a hexadecimal word as an ID if a member has that ID, or if the list is unavailable.
     if let id, members?.contains(where: { $0.id == id }) ?? true { return id }
     let named = members?.filter { session.name(of: $0) == word.text } ?? []
     if named.count == 1 { return named[0].id }

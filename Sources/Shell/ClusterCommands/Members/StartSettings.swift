@@ -12,7 +12,6 @@ struct StartSettings {
   ///   - cluster: the peer URLs of all members, including the new one.
   init(name: String, peerURLs: [String]?, cluster: [(name: String, urls: [String])]) {
     let pairs = cluster.flatMap { member in member.urls.map { "\(member.name)=\($0)" } }
-
     variables.append(("ETCD_NAME", name))
     variables.append(("ETCD_INITIAL_CLUSTER", pairs.joined(separator: ",")))
     if let peerURLs { variables.append(("ETCD_INITIAL_ADVERTISE_PEER_URLS", peerURLs.joined(separator: ","))) }
@@ -30,7 +29,7 @@ struct StartSettings {
     self.init(name: name, peerURLs: new.peerUrls, cluster: cluster.members.map { (uniqueName(of: $0), $0.peerUrls) })
   }
 
-  /// Assignments to paste into a shell. They use etcdctl's double quotes unless a shell would misread the value.
+  /// Assignments to paste into a shell. Values get double quotes when imitating etcdctl, or whenever that is safe.
   func lines(for audience: Audience) -> [String] {
     variables.map { name, value in
       let usesDoubleQuotes = audience == .etcdctl || Self.isSafeInDoubleQuotes(value)

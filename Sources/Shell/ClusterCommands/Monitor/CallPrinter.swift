@@ -50,14 +50,14 @@ struct CallPrinter: Sendable {
 
   private func line(for call: ClientCall) -> String {
     let milliseconds = Int(call.time.timeIntervalSince1970 * 1000)
-    let zeroPaddedFraction = String(1000 + milliseconds % 1000).dropFirst()
+    let zeroPaddedFraction = String(1000 + milliseconds % 1000).dropFirst()  // Three digits, such as `007`.
     // At a terminal, omit the host of local clients, so that most lines fit in 80 columns.
     let client = invocation.personReadsResults ? call.client.replacing("127.0.0.1:", with: ":") : call.client
     var words = ["\(ClockTime(seconds: milliseconds / 1000)).\(zeroPaddedFraction)", client]
     if invocation.session.node.lab != nil { words.append(call.node) }
     words.append(call.method)
     if call.keys.count > 1, !call.clauses.isEmpty {
-      words += call.clauses.map(textWithKeys)
+      words += call.clauses.map(textWithKeys)  // A transaction on several keys shows each key in its clause.
     } else {
       words += call.keys.map(\.text) + call.arguments
     }

@@ -1,8 +1,8 @@
 import EtcdAPI
 import Synchronization
 
-/// Carries calls from a node's event loops to the task that prints them. When it is full, it only counts further calls,
-/// so that slow output never delays a client.
+/// Carries calls from a node's event loops to the task that prints them. A full queue drops further calls and counts
+/// them, so that slow output never delays a client.
 final class CallQueue: Sendable {
   struct Batch {
     var calls: [ClientCall] = []

@@ -40,6 +40,7 @@ extension Command {
     // Subscribe before starting the background job, so that no call is missed if the next command starts a client.
     let queue = CallQueue(capacity: printer.queueCapacity)
     let subscription = monitor.subscribe { call in
+      // Without a prefix, show every call, unless the call has keys that a filter could exclude.
       let isUnrestricted = prefix.isEmpty && (filter.isEmpty || call.keys.isEmpty)
       if isUnrestricted || call.keys.contains(where: { $0.overlaps(prefix: prefix, filter) }) { queue.add(call) }
     }
@@ -77,6 +78,7 @@ extension Invocation {
     return CallMonitor()
   }
 
+  /// Prints the result of `monitor --clients`. `fields` holds the rows for JSON output, and `table` for other formats.
   fileprivate func list(_ connections: [ClientConnection], under prefix: Data) throws {
     var fields = Records(["client", "node", "connected seconds", "watches"])
     var table = Records(["client", "node", "connected", "watches"])

@@ -5,7 +5,7 @@ struct ConfigurationLocation {
   /// The distribution's name, for messages; nil for a non-standard path from `--local=FILE`.
   var distribution: String?
   var path: String
-  /// Built-in settings for a distribution without a settings file. `path` then only shows that it is installed.
+  /// The settings of a distribution that has no settings file. A file at `path` then only proves that it is installed.
   var fixedFlags: [String: String]?
   var mounts: [Mount] = []
   /// True for a service's environment file. It may be empty, and a systemd unit takes precedence over it.

@@ -27,11 +27,11 @@ extension ConfigurationSearch {
     return try await cluster(at: location, in: file)
   }
 
-  /// Whether the machine runs etch.service. The package always installs that unit, so it must also be enabled or have
-  /// a data directory. If etcd.service exists too, etch.service must be the only enabled one.
+  /// Whether the machine runs etch.service. etch's package always installs the unit, so it counts only if it is enabled
+  /// or has a data directory. If etcd.service exists too, etch.service must be enabled and etcd.service must not.
   private func isEtchInUse(hasEtcdUnit: Bool) async throws -> Bool {
     let existingPaths = try await reader.paths(matching: [
-      "\(root)/etc/systemd/system/*.wants/etc[dh].service", "\(root)/var/lib/etch",
+      "\(root)/etc/systemd/system/*.wants/etc[dh].service", "\(root)/var/lib/etch",  // Enabled units, and etch's data.
     ])
     let names = existingPaths.map(Self.fileName)
     guard hasEtcdUnit else { return names.contains { $0 != ConfigurationLocation.etcdUnit } }
@@ -67,7 +67,7 @@ extension ConfigurationSearch {
     }
     var file = try unit.configuration(with: environments)
     file.sources = sources
-    // The file to edit is the one with the cluster flags, or else the last one that is not shared by all services.
+    // The user edits the file that sets `--initial-cluster` as a flag, or else the last file specific to this service.
     file.settingsPath =
       unit.command.contains("-initial-cluster") ? commandSource : sources.last { !$0.contains("/service.d/") }
     return file

@@ -16,7 +16,7 @@ struct ConfigurationSearch {
     guard case .file(let path) = source else { return try await onlyCluster(among: locations) }
     let location = locations.first { $0.path == path } ?? ConfigurationLocation(path: path)
     let file = try await reader.read([path])[0]
-    // Use the file alone if it shows what starts etcd, as a pod manifest or a unit does. `.plain` means it doesn't.
+    // Use the file alone if it shows what starts etcd, as a pod manifest or a unit does. Other files give `.plain`.
     let fromFile = try? await cluster(at: location, in: file)
     if let fromFile, let manager = fromFile.installation?.manager, manager != .plain { return fromFile }
     // Prefer a systemd service that reads this file, because its unit has the rest of the settings.
@@ -36,12 +36,12 @@ struct ConfigurationSearch {
     var clusters: [ConfiguredCluster] = []
     for (location, file) in existingFiles {
       let hasRunningManifest = existingFiles.contains { other, _ in other.path == location.runningPath }
-      if hasRunningManifest { continue }
+      if hasRunningManifest { continue }  // This is the set-aside copy of a manifest that is in use.
       if runsEtch, location.isEnvironmentFile { continue }  // The file belongs to the unused etcd.service.
       let isReadBySystemd = location.isEnvironmentFile && service?.files.contains(location.path) == true
       clusters.append(try await cluster(at: location, in: file, isReadBySystemd: isReadBySystemd))
     }
-    // An unreadable unit is an error only if no other file describes a cluster.
+    // Report an unreadable unit only if the other files yield nothing but fallbacks, such as possibly stale settings.
     if let unitFailure, clusters.allSatisfy(\.isFallback) { throw unitFailure }
     service?.addAsService(to: &clusters)
     if clusters.contains(where: { !$0.isFallback }) { clusters.removeAll(where: \.isFallback) }
@@ -78,6 +78,7 @@ struct ConfigurationSearch {
     return duplicates
   }
 
+  /// Parses one file, and the files that it refers to. `isReadBySystemd` selects the syntax of `EnvironmentFile=`.
   mutating func cluster(at location: ConfigurationLocation, in hostFile: HostFile, isReadBySystemd: Bool = false)
     async throws -> ConfiguredCluster
   {

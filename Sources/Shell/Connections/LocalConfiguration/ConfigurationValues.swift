@@ -9,6 +9,7 @@ struct ConfigurationValues {
   /// The directory that stands for `/`.
   let root: String
 
+  /// Splits a list of endpoints, and converts the path of each Unix socket to a path on the host.
   func endpoints(_ value: String?) throws(Document.Flaw) -> [String] {
     Connection.endpoints(in: try literal(value) ?? "").map { endpoint in
       guard let url = try? EtcdURL(endpoint), url.scheme.isSocketFile, url.address.hasPrefix("/") else {
@@ -55,7 +56,7 @@ struct ConfigurationValues {
   private func hostPath(ofAbsolute path: String) -> String {
     var components = path.split(separator: "/")
     let mounts = file.mounts.filter { components.starts(with: $0.containerPath.split(separator: "/")) }
-    if let mount = mounts.max(by: { $0.containerPath.count < $1.containerPath.count }) {
+    if let mount = mounts.max(by: { $0.containerPath.count < $1.containerPath.count }) {  // The most specific mount.
       let depth = mount.containerPath.split(separator: "/").count
       components.replaceSubrange(..<depth, with: mount.hostPath.split(separator: "/"))
     }

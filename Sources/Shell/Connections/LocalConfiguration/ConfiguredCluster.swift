@@ -26,9 +26,9 @@ struct ConfiguredCluster {
   /// `NAME` or `NAME:PASSWORD`.
   let user: String?
   let password: String?
-  /// True if this configuration counts only when the machine has no other.
+  /// True if this configuration may be stale or unused, so that it counts only when the machine has no other.
   private(set) var isFallback: Bool
-  private let isAPIServer: Bool
+  private let isAPIServer: Bool  // True for the settings of kube-apiserver, which is a client of etcd.
   var installation: Installation?
   /// The API server's `--etcd-servers-overrides`, which keeps some resources in other clusters.
   private(set) var overrides: String?
@@ -46,7 +46,7 @@ struct ConfiguredCluster {
 
     clientEndpoints = try values.endpoints(file[etcdctl: "ENDPOINTS", "ENDPOINT"] ?? file.flags["etcd-servers"])
     memberURLs = try values.listenURLs(file[etcdFlag: "listen-client-urls"])
-    // etch can connect without these two settings, so an unknown variable in them is not an error.
+    // etch can connect without the advertised and metrics URLs, so an unknown variable in them is not an error.
     memberURLs += (try? values.listenURLs(file[etcdFlag: "advertise-client-urls"])) ?? []
     let allMetricsURLs = (try? values.listenURLs(file[etcdFlag: "listen-metrics-urls"])) ?? []
     metricsURLs = Array(allMetricsURLs.prefix(1))
@@ -71,6 +71,7 @@ struct ConfiguredCluster {
 
   /// Adds this systemd service's configuration to `clusters`, and removes the environment files that it supersedes.
   func addAsService(to clusters: inout [Self]) {
+    // The service supersedes an environment file that it reads, that is only a fallback, or that also sets up a member.
     func isSuperseded(_ other: Self) -> Bool {
       guard other.location.isEnvironmentFile else { return false }
       let bothConfigureMember = other.installation != nil && !memberURLs.isEmpty
@@ -83,11 +84,12 @@ struct ConfiguredCluster {
       // A service without client URLs may be unused, because people install etcd's package just to get etcdctl.
       service.isFallback = memberURLs.isEmpty
     } else if let apiServer = inUse.first(where: { $0.isAPIServer && $0.isClient(of: self) }) {
+      // The service is in use, since an API server is its client. Unless it supersedes a file, use that client's URLs.
       if !inUse.contains(where: isSuperseded) { service.clientEndpoints = apiServer.clientEndpoints }
       // Prefer any remaining configuration, such as an environment file for etcdctl, which may describe this cluster.
       service.isFallback = clusters.contains { !$0.isFallback && !$0.isAPIServer }
     } else {
-      // Another configuration is in use, so the service counts only if it supersedes that one.
+      // Other configurations are in use, so the service counts only if it supersedes one of them.
       service.isFallback = !inUse.contains(where: isSuperseded)
     }
     clusters.append(service)

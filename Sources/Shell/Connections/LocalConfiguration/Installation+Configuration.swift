@@ -22,7 +22,7 @@ extension Installation {
     user = file.unit?.user
     settingsFile = Self.settingsFile(of: file, at: file.settingsPath ?? values.path)
     settings = file.flags.merging(file.flagsFromVariables) { flag, _ in flag }
-    // Record which settings use the other syntax: the flags if the settings file holds variables, and vice versa.
+    // Record the settings given as flags if the settings file holds variables, and otherwise those given as variables.
     let takesVariables = [.variables, .unitVariables].contains(settingsFile?.syntax)
     settingsInOtherSyntax = Set(takesVariables ? file.flags.keys : file.flagsFromVariables.keys)
     joinsExistingCluster = file[etcdFlag: "initial-cluster-state"] == "existing"
@@ -30,7 +30,7 @@ extension Installation {
     forcesNewCluster = file[etcdFlag: "force-new-cluster"].flatMap(GoValue.bool) == true
     disablesGateway = file[etcdFlag: "enable-grpc-gateway"].flatMap(GoValue.bool) == false
     name = try? values.literal(file[etcdFlag: "name"])
-    // Assume the default name only for etch's own unit. Any other unit may run a wrapper script that passes --name.
+    // Assume etcd's default name only for etch.service. Any other unit may run a wrapper script that passes --name.
     if file.unit?.name == ConfigurationLocation.etchUnit, settings["name"] == nil { name = "default" }
     // Leave the data directory unknown if the WAL is kept outside it, or if a relative path can't be resolved.
     if var path = file[etcdFlag: "data-dir"], file[etcdFlag: "wal-dir"] == nil {

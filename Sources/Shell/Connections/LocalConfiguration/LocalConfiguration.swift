@@ -37,12 +37,12 @@ package struct LocalConfiguration: Sendable, Equatable {
   var storedMembers: [Member] = []
   /// The other member that etch has chosen because the host's own is down.
   var fallbackEndpoints: [String]?
-  /// See ``LocalHost/failedGuesses``.
+  /// The error from each URL of ``otherMemberURLs(including:)`` that was found to be down.
   var failedGuesses: [String: EtcdError] = [:]
   package private(set) var ca: File?
   package private(set) var certificate: File?
   package private(set) var key: File?
-  /// The client certificate that the configuration names first, if another is used because it has expired.
+  /// The preferred client certificate, if it has expired and ``certificate`` is a valid replacement.
   private(set) var expiredCertificate: File?
 
   func otherMembers(including known: [Member]) -> [InitialMember] {
@@ -72,7 +72,7 @@ package struct LocalConfiguration: Sendable, Equatable {
     return Set(certificates.compactMap { try? $0.toDERBytes() })
   }
 
-  /// Reads only those certificates and keys that the connection's own flags don't replace.
+  /// Selects the endpoints, and reads the certificates and keys that the flags of `connection` don't replace.
   init(_ cluster: ConfiguredCluster, for connection: Connection, reader: any HostFileReader) async throws {
     urls = cluster.urls
     installation = cluster.installation
@@ -86,7 +86,7 @@ package struct LocalConfiguration: Sendable, Equatable {
     let hasOwnKeyPair = connection.certificateFile != nil || connection.keyFile != nil
     let keyPairs = hasOwnKeyPair ? [] : cluster.clientKeyPairs + cluster.memberKeyPairs
     let choosesURL = connection.endpoints.isEmpty && cluster.clientEndpoints.isEmpty
-    let serverFile = choosesURL ? cluster.serverCertificateFile : nil
+    let serverFile = choosesURL ? cluster.serverCertificateFile : nil  // Needed only to choose among the member's URLs.
     // Prefetch the files in one request. Include only the first key pair, which is nearly always the right one.
     var files = CertificateFiles(reader: reader)
     try await files.load(
@@ -116,7 +116,7 @@ package struct LocalConfiguration: Sendable, Equatable {
       if !candidate.hasExpired { return }
     }
     if certificate != nil { return }
-    if let pair = keyPairs.first, !endpoints.allSatisfy(Self.isPlaintext) {
+    if let pair = keyPairs.first, endpoints.contains(where: { !Self.isPlaintext($0) }) {
       throw ShellError.badArguments(
         "\(reader.name(of: cluster.files[0])) does not specify a usable client certificate",
         cause: "\(pair.certificateFile) lacks the extended key usage clientAuth",
@@ -147,6 +147,7 @@ private struct CertificateFiles {
     )
   }
 
+  /// - Parameter flags: the flags with which the user can replace this file, for the error message.
   mutating func file(at path: String, overridingFlags flags: String) async throws -> LocalConfiguration.File {
     try await load([path])
     let contents = try reader.trustedContents(

@@ -10,7 +10,7 @@ package final class PrivateSocket: Sendable {
 
   package let path: String
   private let directory: String
-  /// Locks the directory for as long as this process uses it.
+  /// A descriptor that keeps the directory locked, so that other etch processes don't remove it as abandoned.
   private let lock: Int32
   private let isRemoved = Atomic(false)
 
@@ -18,7 +18,7 @@ package final class PrivateSocket: Sendable {
   ///   - purpose: what the socket is for, as a noun phrase for error messages.
   ///   - serve: called on a new thread for each connection, which it must close.
   package init(for purpose: String, serve: @escaping @Sendable (Int32) -> Void) throws(ShellError) {
-    // A client that leaves early must not end this process.
+    // Ignore SIGPIPE, so that a client that disconnects early doesn't end this process.
     signal(SIGPIPE, SIG_IGN)
     let thread: ThreadPool
     do { thread = try ThreadPool.reserveThread() } catch {
@@ -42,7 +42,7 @@ package final class PrivateSocket: Sendable {
   /// Stops accepting connections, and deletes the socket and its directory. Must be called exactly once.
   package func remove() {
     isRemoved.store(true, ordering: .sequentiallyConsistent)
-    // Wakes the accepting thread.
+    // Connect once to wake the accepting thread, which then sees `isRemoved`.
     if let connection = UnixSocket.connected(to: path) { close(connection) }
     unlink(path)
     rmdir(directory)

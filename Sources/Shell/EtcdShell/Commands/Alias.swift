@@ -18,8 +18,7 @@ extension Command {
       To make it available whenever you open the prompt, define it in ~/.etchrc.
       """,
     examples: ["alias ll lease list -l", "alias ml='member list'", "alias"], effects: .configures, output: .list,
-    place: .session,
-    syntax: .definition
+    place: .session, syntax: .definition
   ) { invocation in
     let session = invocation.session
     let aliases = session.settings.aliases

@@ -57,7 +57,7 @@ final class CallRecorder: Etcd {
     let canceller = TaskCanceller<Void, any Error>()
     state.withLock { $0 = State(onEnd: canceller.cancel) }
     do {
-      // Detach the task to escape a task-local write ban, as in `every`. This is safe because nothing is sent.
+      // Detach the task to escape the task-local ban on writes that `every` imposes. This is safe, as nothing is sent.
       try await canceller.start { Task.detached(operation: command) }.value
     } catch {
       if !canceller.isCancelled, all.isEmpty { throw error }
@@ -71,6 +71,7 @@ final class CallRecorder: Etcd {
     return .unanswered
   }
 
+  /// Records a call, and cancels the command after the final one. Throws if the call must not be answered.
   private func record(_ method: EtcdMethod, _ request: some Message, isLast: Bool) throws(EtcdError) {
     guard let wire: [UInt8] = try? request.serializedBytes() else { throw .unanswered }
     let (isRecorded, onEnd) = state.withLock { state in

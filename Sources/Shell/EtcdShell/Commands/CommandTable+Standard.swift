@@ -26,8 +26,7 @@ extension CommandTable {
     .fixNoSpace, .bigKeys, .hotKeys,
     .makeMirror, .checkPerf, .checkDatascale, .checkV2Store, .benchPut, .benchGet, .benchWatch, .benchTransaction,
     .settings, .connect, .context, .use, .source, .let, .alias, .repeat, .every, .time, .sleep, .explain, .system,
-    .echo,
-    .history, .clear,
+    .echo, .history, .clear,
     .completion, .options, .version, .help, .exit,
     .set, .mk, .update, .rm, .mkdir, .rmdir, .clusterHealth,
   ])

@@ -7,7 +7,7 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 
-/// `ETCDCTL_API=2 etcdctl`: etcdctl v2's commands, working on the same keys as all others.
+/// The commands for `ETCDCTL_API=2 etcdctl`. They have etcdctl v2's syntax, but work on the v3 keys.
 ///
 /// etcd v2 had a separate store with directories and a time to live for each key. Commands that need it are refused.
 extension CommandTable {

@@ -61,7 +61,7 @@ extension Command {
 
 private struct ConnectOptions: CommandOptions {
   let endpoints: [String]
-  let hasHostFlag: Bool
+  let hasHostFlag: Bool  // True with --local or --ssh.
 
   init(_ arguments: some Arguments) throws {
     try Connection.rejectFileAfterBareLocal(arguments.words.first, after: arguments.flags)
@@ -96,7 +96,7 @@ extension Invocation {
     console.writeErrorLine("connected to \(name); use `connect all` to return to the whole cluster")
   }
 
-  /// Drops or warns about the credentials of a context or a configuration file, if they may go to another cluster.
+  /// Drops or warns about credentials from a context or a configuration file, unless the cluster stays the same.
   fileprivate func protectCredentialsFromOtherCluster(_ connection: inout Connection) async throws(ShellError) {
     guard let source = connection.credentialSource else { return }
     if connection.sshHost == session.connection.sshHost, await session.isConnected(to: connection.endpoints) { return }
@@ -108,7 +108,7 @@ extension Invocation {
     try dropOrWarnAboutCredentials(of: &connection, because: "this may not be the cluster of \(owner)")
   }
 
-  /// Drops or warns about the credentials of a TLS session, if they would go to an endpoint without TLS.
+  /// Drops or warns about credentials that are carried over from an all-TLS session, if a new endpoint has no TLS.
   fileprivate func protectCredentialsFromPlaintext(_ connection: inout Connection) throws(ShellError) {
     let areInherited =
       !isGiven(GlobalFlags.user) && !isGiven(GlobalFlags.password) && connection.token == session.connection.token

@@ -9,8 +9,8 @@ extension Command {
     parameters: [Parameter("word", .text, optional: true, repeated: true)], examples: ["echo done"], syntax: .literal
   ) { invocation in
     let line = Array(invocation.words.map(\.bytes).joined(separator: [UInt8(ascii: " ")])) + [UInt8(ascii: "\n")]
-    // A program that drives a script may echo a marker to find the end of a command's output, so that line stays plain
-    // text even with JSON output. With `:set frames on`, no such marker is needed.
+    // A program that drives a script may echo a marker to find the end of a command's output. So a script's `echo`
+    // stays plain text even with JSON output, unless it has a -w flag or `:set frames on` makes markers needless.
     let session = invocation.session
     let mayBeMarker =
       session.mode == .script && !session.settings.showsFrames && !invocation.isGiven(GlobalFlags.format)

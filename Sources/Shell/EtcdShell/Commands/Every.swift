@@ -41,7 +41,8 @@ extension Command {
       }
       console.flush()
     }
-    // External programs write directly to the terminal, so they can't run in the full-screen view.
+    // Append each run's output unless the full-screen view can be used. The view needs a terminal, and can't contain
+    // external programs, which write directly to the terminal.
     guard invocation.personReadsResults, LineEditor.isPossible(), !effects.contains(.runsPrograms) else {
       return try await invocation.untilInterrupted {
         while true {
@@ -105,9 +106,9 @@ struct RefreshedOutput: ScreenView {
       ScreenLine(written: $0)
     }
     if rows.last?.pieces.isEmpty == true { rows.removeLast() }
-    let availableRows = max(2, size.rows - 2)
+    let availableRows = max(2, size.rows - 2)  // The header and the blank line below it take two rows.
     if rows.count > availableRows {
-      let hiddenCount = rows.count - availableRows + 1
+      let hiddenCount = rows.count - availableRows + 1  // One more, to make room for the notice.
       rows.removeLast(hiddenCount)
       rows.append(ScreenLine("… \(hiddenCount) more lines", TerminalStyle.dim))
     }

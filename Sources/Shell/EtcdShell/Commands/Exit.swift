@@ -9,8 +9,7 @@ extension Command {
     details: """
       The keys of an in-memory node are lost when you exit. In an interactive session, etch asks for confirmation if
       the node contains any keys.
-      """, examples: ["exit", "exit 3"],
-    place: .session
+      """, examples: ["exit", "exit 3"], place: .session
   ) { invocation in
     let status = try invocation.words.first.map { word in
       guard let status = Int32(word.text), (0...255).contains(status) else {

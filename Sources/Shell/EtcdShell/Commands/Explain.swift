@@ -25,6 +25,7 @@ extension Command {
         "\(command.name) cannot be explained, because it also uses files or programs on this machine", at: words[0])
     }
     let recorder = CallRecorder(imitating: session.etcd)
+    // Run the command in a throwaway session that can reach only the recorder, and can't control an embedded cluster.
     var node = session.node
     node.etcd = recorder
     node.lab = nil

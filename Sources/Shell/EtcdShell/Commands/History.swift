@@ -24,7 +24,7 @@ extension Command {
           ? "command history is disabled: ETCH_HISTORY is empty, HOME is not set, or line editing is unavailable"
           : "there is no history: lines are kept only when they are typed at the prompt")
     }
-    // By default, show only what fits on the screen, because a pager would open at the oldest entry.
+    // By default, show only what fits on the screen with four rows to spare. A pager would open at the oldest entry.
     var count = Int.max
     if invocation.personTypesAndReads, let size = Terminal.size { count = max(1, size.rows - 4) }
     if !invocation.words.isEmpty { count = max(0, Int(invocation.integer(at: 0))) }

@@ -34,7 +34,7 @@ extension Command {
     let words = invocation.words
     func fields(_ name: String, _ value: [UInt8]) -> Record { ["variable": .text(name), "value": .key(Data(value))] }
     guard let name = words.first else {
-      invocation.willPrint(variables: Array(session.variables.traced.values))
+      invocation.willPrint(variables: Array(session.variables.traced.values))  // Tracks secrets in redirected output.
       for (name, value) in session.variables.values.sorted(by: { $0.key < $1.key }) {
         invocation.reportRow(fields(name, value)) { invocation.console.writeLine("\(name) = \(Quoting.shown(value))") }
       }
@@ -56,7 +56,7 @@ extension Command {
     let result = KeptResult(errors: session.console)
     let output = Console(sink: result, to: .redirection())
     let skippedCountBefore = session.script.skippedSteps.count
-    let trace = ValueTrace(for: invocation)
+    let trace = ValueTrace(for: invocation)  // Finds out whether the output contains secrets.
     do {
       try await invocation.runInner(on: output, tracedBy: trace)
     } catch  where result.isFull {

@@ -4,8 +4,7 @@ import ShellOutput
 
 extension Command {
   static let version = Command(
-    "version", group: .session, summary: "Prints the version of etch", examples: ["version"],
-    place: .offline
+    "version", group: .session, summary: "Prints the version of etch", examples: ["version"], place: .offline
   ) { invocation in
     let program = invocation.session.program
     let fields: Record = ["version": .text(Version.etch), "api_version": .text(EtcdRelease.api)]

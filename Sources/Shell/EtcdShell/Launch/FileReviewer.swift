@@ -4,7 +4,7 @@ import ShellInput
 import ShellLanguage
 import ShellPrompt
 
-/// Checks a script before it runs if it contains etcdctl lines, and explains lines that work only at the prompt.
+/// Checks a script that contains etcdctl lines before it runs. Also adds advice to errors from prompt-only syntax.
 struct FileReviewer: ScriptReviewer {
   func preflight(_ readers: [ScriptReader], in session: Session) async -> Int32 {
     for reader in readers where await reader.hasClientLines(session.table) {

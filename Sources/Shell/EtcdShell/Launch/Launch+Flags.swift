@@ -2,7 +2,7 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 
-// Separates the global flags from a single command. They may stand before or after it.
+// Separates the global flags from a command on the command line. The flags may stand before or after the command.
 extension Launch {
   /// Reads the flags before the first other word.
   ///
@@ -57,7 +57,7 @@ extension Launch {
         continue
       }
       position = start
-      // In `lock NAME etcd --data-dir DIR`, the flag is the program's, although the user has forgotten the `--`.
+      // In `lock NAME etcd --data-dir DIR`, leave the flag to the locked program, although the user forgot the `--`.
       let followsProgram =
         command?.group == .locks && (try? table.parse(commandWords))?.effects.contains(.runsPrograms) == true
       let isUnixStyleDashD = command?.group == .navigation && isDashDWithoutDomain(words[start...])
@@ -96,7 +96,7 @@ extension Launch {
     var flags = FlagValues()
     let ownWords = Array(words.prefix { $0.text != "--" })
     let rest = try readLeadingFlags(ownWords, GlobalFlags.program + GlobalFlags.all, table, into: &flags)
-    let position = ownWords.count - rest.count
+    let position = ownWords.count - rest.count  // Where `rest` begins, unless a leading flag was moved into it.
     guard let first = rest.first, first.looksLikeEndpoint, words[position].bytes == first.bytes,
       !flags.isGiven(GlobalFlags.endpoints)
     else { return }

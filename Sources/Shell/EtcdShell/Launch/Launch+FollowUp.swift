@@ -99,7 +99,7 @@ extension Launch {
         remedy: "add `--listen 127.0.0.1:2379` to serve other clients")
     }
     followUp = .serve
-    if hasNoInput { mode = .script(sources) }
+    if hasNoInput { mode = .script(sources) }  // Drops standard input as the default script.
   }
 
   /// True if standard input is /dev/null, as it is under `nohup` and after `&` in a shell script.
@@ -115,7 +115,8 @@ extension Launch {
     throw .badArguments("--\(flag.name) and \(other) cannot be combined", cause: cause, remedy: remedy)
   }
 
-  /// The lab socket of the etch process that has started this one, unless the user has selected another cluster.
+  /// The socket through which `lab` commands control the embedded cluster of the parent etch process. Nil if there is
+  /// none, or if the user has selected endpoints other than that cluster's, which ETCH_ENDPOINTS lists.
   func inheritedLabSocket(_ environment: [String: String]) -> String? {
     guard let path = environment[LabSocket.variable] else { return nil }
     let labEndpoints = Connection.endpoints(in: environment["ETCH_ENDPOINTS"] ?? "")

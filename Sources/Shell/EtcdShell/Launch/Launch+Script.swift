@@ -21,7 +21,7 @@ extension Launch {
       }
       return nil
     }
-    // `etch --local FILE` must not run a configuration file as a script.
+    // `etch --local FILE` must not run a configuration file, so require the .etch suffix or a `#!` line for etch.
     if flags[GlobalFlags.local] == GlobalFlags.local.flag.valueIfOmitted, !isMarkedAsScript(path) {
       try Connection.rejectFileAfterBareLocal(first, after: flags)
     }
@@ -85,7 +85,8 @@ extension Launch {
         "invalid variable name \"\(Quoting.shown(Array(bytes)))\" for -v",
         remedy: "use letters, digits and underscores, as in `-v env=prod`")
     }
-    if bytes.count < text.count { return variables.setParameter(Array(text[(bytes.count + 1)...]), as: name) }
+    let hasValue = bytes.count < text.count
+    if hasValue { return variables.setParameter(Array(text[(bytes.count + 1)...]), as: name) }
     guard let value = environment[name] else {
       throw .badArguments(
         "-v \(name): the environment variable \(name) is not set",

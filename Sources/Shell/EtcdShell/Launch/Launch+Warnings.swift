@@ -39,7 +39,8 @@ extension Launch {
         "to connect to the server that the file describes, use `--local=\(file)`; if you want a new node, add `--nodes 1`"
     )
     if local.hasFileOfRealServer { return warning }
-    // Reduce the warning to a note, because a new node may be intended, unless a brief command needs existing data.
+    // A new node may be intended, so print only a note, unless the file has client URLs and the single command both
+    // ends by itself and needs existing data.
     guard local.hasFileWithClientURLs, let command,
       command.allEffects.isDisjoint(with: [.keepsRunning, .runsPrograms, .runsLines]),
       [.keys, .navigation, .health, .members, .auth, .v2].contains(command.command.group)
@@ -104,7 +105,8 @@ extension Launch {
         remedy: "to serve a temporary copy, use --from-snapshot instead of --data-dir"))
   }
 
-  /// Adds a note for `etch health --nodes 3`, where the flag looks like the command's but starts an embedded node.
+  /// Adds a note for `etch health --nodes 3`, where the flag looks like the command's but starts an embedded node. The
+  /// user probably meant a real cluster if one is configured, or if the command checks health.
   mutating func addNoteForTrailingNodeFlag(_ flags: FlagValues, leadingFlags: FlagValues) {
     guard let flag = GlobalFlags.embedded.first(where: flags.isGiven),
       !GlobalFlags.embedded.contains(where: leadingFlags.isGiven), let command, !command.isOffline,
@@ -117,7 +119,7 @@ extension Launch {
       ).asPossibleMistake)
   }
 
-  /// Adds a note for `--local FILE` without `=`. It is not an error, because the word may really be a key.
+  /// Adds a note for `--local FILE` without `=`, if the command takes no file. FILE may be a key, so this is no error.
   mutating func addNoteForDetachedLocalFile(in words: [Word]) {
     guard let flag = words.firstIndex(where: { $0.text == "--local" }), let file = words.dropFirst(flag + 1).first,
       [".yaml", ".yml", ".env", ".conf"].contains(where: file.text.hasSuffix),

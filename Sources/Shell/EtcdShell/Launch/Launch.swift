@@ -33,7 +33,7 @@ struct Launch: Sendable {
   /// True if external programs get the embedded node instead of the cluster that the environment names.
   var isNodeDefaultForPrograms = false
   var node = Node.memory
-  /// The path through which `lab` commands reach the cluster of `etch -- PROGRAM`.
+  /// The socket through which `lab` commands control the embedded cluster of a parent `etch -- PROGRAM`.
   var labSocket: String?
   var embedded = EmbeddedOptions()
   /// The value of `--nodes`.
@@ -110,15 +110,16 @@ struct Launch: Sendable {
     try Connection.rejectFileAfterBareLocal(rest.first, after: flags)
     try Self.addWatchedKey(&rest, environment, self.table)
 
-    // Ignore the connection variables if the script seeds an embedded node, so that it can't reach a real cluster.
+    // With `-- PROGRAM` or `--stay`, the script seeds (fills) an embedded node, unless a flag selects a cluster. Ignore
+    // the connection variables then, so that the script can't reach a real cluster by accident.
     let isSeeded = externalProgram != nil || flags[GlobalFlags.stay]
     let isIsolated = isSeeded && !GlobalFlags.remote.contains(where: flags.isGiven)
     let environmentFlags = try readEnvironment(
       isIsolated ? environment.filter { !Self.isConnectionVariable($0.key) } : environment, isVersion2: isVersion2)
     credentials.takeCredentials(from: environmentFlags)
 
-    // Flags override environment variables. `--context` replaces the variables entirely, whereas ETCDCTL_CONTEXT only
-    // supplies the settings that no other variable or flag sets.
+    // Flags override environment variables. `--context` replaces the connection variables, which may be for another
+    // cluster, whereas ETCDCTL_CONTEXT only supplies the settings that no other variable or flag sets.
     var defaultContext: Connection?
     if !flags.isGiven(GlobalFlags.context) {
       try applyContext(environmentFlags)
@@ -129,7 +130,7 @@ struct Launch: Sendable {
       try applyContext(flags)
     }
     try connection.apply(flags)
-    connection.takePassword(from: credentials)  // With --context, the other variables may be for another cluster.
+    connection.takePassword(from: credentials)  // The password variable applies even with --context.
     settings.staysReadOnly = flags[GlobalFlags.readOnly]
     settings.isReadOnly = settings.staysReadOnly || connection.readOnlyContext != nil
     try apply(environmentFlags)
@@ -159,7 +160,7 @@ struct Launch: Sendable {
 
   var opensPrompt: Bool { if case .prompt = mode { true } else { followUp == .prompt } }
 
-  /// Starts with the context named by `--context`, which other flags may change.
+  /// Replaces the connection with the context (saved settings) that `--context` names. Other flags are applied later.
   private mutating func applyContext(_ flags: FlagValues) throws(ShellError) {
     guard let name = flags.given(GlobalFlags.context) else { return }
     let contexts = try startupFile.map(StartupFile.init)?.contexts(table) ?? Contexts()
@@ -242,8 +243,7 @@ struct Launch: Sendable {
     }
     if let count = flags.given(GlobalFlags.nodeCount) {
       guard [1, 3, 5, 7].contains(count) else {
-        throw .badArguments(
-          "--nodes must be 1, 3, 5 or 7", at: flags.word(of: GlobalFlags.nodeCount))
+        throw .badArguments("--nodes must be 1, 3, 5 or 7", at: flags.word(of: GlobalFlags.nodeCount))
       }
       nodeCount = Int(count)
     }
@@ -322,7 +322,7 @@ struct Launch: Sendable {
     }
   }
 
-  /// The single command; nil if there is none, or if it has a mistake.
+  /// The command given as arguments, as in `etch get KEY`; nil if there is none, or if it can't be parsed.
   var command: CommandTable.Parsed? {
     guard case .oneShot(let words) = mode else { return nil }
     return try? Line(Statement(words: words), table, settings).command.get()
@@ -356,8 +356,7 @@ struct Launch: Sendable {
     else { return }
     let names = words.dropFirst().drop { ["save", "add", "create", "new", "set"].contains($0.text) }
     guard names.count == 1, let name = names.first, !name.looksLikeFlag else { return }
-    throw .badArguments(
-      "a context cannot be saved from the command line", remedy: connection.remedy(forSavingAs: name))
+    throw .badArguments("a context cannot be saved from the command line", remedy: connection.remedy(forSavingAs: name))
   }
 
   // MARK: Variables
@@ -369,6 +368,7 @@ struct Launch: Sendable {
     let prefix = "ETCDCTL_"
     var flags = isVersion2 ? try V2GlobalFlags.read(environment) : FlagValues()
     var environment = environment
+    // --local and --ssh have no variables. Warn about the likely names, and remove them to avoid a second warning.
     for flag in GlobalFlags.host where program == .etch {
       for variable in ["ETCH_\(flag.name.uppercased())", flag.variable] {
         guard environment.removeValue(forKey: variable) != nil else { continue }

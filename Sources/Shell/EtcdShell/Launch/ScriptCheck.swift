@@ -18,6 +18,7 @@ struct ScriptCheck {
     self.console = console
     let node = Session.Node(etcd: etcd, name: "nothing", kind: .remote)
     var settings = launch.settings
+    // Report writes under --readonly, unless a dry run allows them. Keep --atomic, which forbids some commands.
     settings.isReadOnly = settings.staysReadOnly && !settings.writes.isDryRun
     settings.writes = settings.writes.isAtomic ? .atomic : .direct
     let none = LocalNodes.none
@@ -44,8 +45,8 @@ struct ScriptCheck {
 
   private func run(_ reader: ScriptReader) async -> Int32 {
     var status = ExitStatus.success
-    var runbook = Runbook(in: session)
-    runbook.connected = nil
+    var runbook = Runbook(in: session)  // Checks lines that were pasted from a shell script.
+    runbook.connected = nil  // There is no connection to compare those lines' flags with.
     runbook.looksLikeShellScript = await reader.hasClientLines(session.table)
     reader.use(session.systemLineRule)
     session.push(CheckInput(script: session.input(of: reader)))
@@ -59,7 +60,7 @@ struct ScriptCheck {
         guard try await runbook.admit(command, of: kind) else { continue }
         do {
           try await check(command)
-        } catch let error as ShellError where kind.pasted == nil {
+        } catch let error as ShellError where kind.pasted == nil {  // Only for lines in etch's own syntax.
           throw session.addingScriptSpelling(of: statement, to: error)
         }
       } catch {
@@ -80,7 +81,7 @@ struct ScriptCheck {
 
   /// Throws the line's first mistake.
   private func check(_ line: Line) async throws {
-    let placeholderWords = session.wordsUsingLetResults(in: line.statement)
+    let placeholderWords = session.wordsUsingLetResults(in: line.statement)  // See `assignPlaceholder`.
     // Define the variable even if its `let` is invalid, so that later uses don't cause further errors.
     defer { session.assignPlaceholder(for: line) }
     var mistakes: [any Error] = []
@@ -93,17 +94,18 @@ struct ScriptCheck {
     }
     let certainMistake = mistakes.first { mistake in
       guard let error = mistake as? ShellError, !line.failsForAnyValues(with: error) else { return true }
-      // Ignore an error that the placeholder for a `let` result may have caused.
+      // If the line uses placeholders, ignore an error at one of them or without a position. They may be its cause.
       return !placeholderWords.contains { error.line == nil || ($0.line, $0.column) == (error.line, error.column) }
     }
     if let certainMistake { throw certainMistake }
   }
 
+  /// Runs a command against the stub if that is possible, and otherwise validates only its flags and arguments.
   private func simulate(_ outer: CommandTable.Parsed, _ statement: Statement, usesPlaceholders: Bool) async throws {
     let layers = outer.layers
     var parsed = layers[layers.count - 1]  // The innermost command, such as the `get` in `time get KEY`.
     let effects = parsed.effects
-    let skippedSteps = session.script.skippedSteps
+    let skippedSteps = session.script.skippedSteps  // The earlier commands, whose files were never written.
     defer { for layer in layers { session.script.skippedSteps.add(layer, session.variables) } }
     let isAssigned = layers.dropLast().contains { $0.command.syntax == .assignment }
     for layer in layers { try Guards(of: session).checkForm(of: layer, isCaptured: isAssigned) }
@@ -115,7 +117,7 @@ struct ScriptCheck {
         || files.contains { skippedSteps.writes($0.text) || $0.text.hasPrefix("/dev/") })
     let isSourceCommand = effects.contains([.runsLines, .readsFiles])
     if isSourceCommand {
-      // Skip an unknown script only if it can't be opened yet, or if its name may have a placeholder.
+      // Check the sourced file even if it may change, unless it can't be opened yet or its name may have a placeholder.
       if isFileUnknown, (try? session.reader(sourcing: parsed.words[0])) == nil || usesPlaceholders { return }
       let status = await run(try session.reader(sourcing: parsed.words[0]))
       if status != ExitStatus.success { throw ExitAfterReport(status: status) }
@@ -125,6 +127,7 @@ struct ScriptCheck {
     let runsAnywhere = parsed.command.needsNode && parsed.command.place == .anywhere
     // A command that parses standard input, such as `import -`, would reject the placeholder data.
     let parsesInput = effects.contains([.readsInput, .readsFiles]) && input == nil
+    // Commands such as `alias` (`.configures`) and `explain` (`.quotation`) need no node, but can be run too.
     let canSimulate = runsAnywhere || effects.contains(.configures) || parsed.command.syntax == .quotation
     if canSimulate, effects.isDisjoint(with: [.writesFiles, .runsPrograms]), !isFileUnknown, !parsesInput {
       parsed.redirection = input.map(Redirection.init)

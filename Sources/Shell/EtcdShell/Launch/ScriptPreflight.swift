@@ -6,7 +6,8 @@ import ShellTerminal
 
 /// Finds the line at which a file of etcdctl commands would be refused, so that no shell script is run halfway.
 ///
-/// Unlike `--check`, it runs automatically. So it reports only certain errors, and stops at unpredictable lines.
+/// Unlike `--check`, it runs automatically. So it reports only errors that are certain to occur, and stops checking at
+/// the first line whose effect it can't predict.
 struct ScriptPreflight {
   private let real: Session  // The session in which the script will run.
   /// Follows the script's aliases, settings and variables, without a cluster.
@@ -49,7 +50,7 @@ struct ScriptPreflight {
 
   private mutating func read(_ original: ScriptReader) async {
     guard let reader = original.makeCopy() else { return stop() }
-    var runbook = Runbook(in: session)
+    var runbook = Runbook(in: session)  // Checks lines that were pasted from a shell script.
     runbook.looksLikeShellScript = await original.hasClientLines(session.table)
     reader.use(session.systemLineRule)
     session.push(session.input(of: reader))
@@ -62,7 +63,7 @@ struct ScriptPreflight {
         first = statement.words.first
         try await check(statement, &runbook)
       } catch {
-        if mayBeInInputLines || session.settings.keepsGoing { continue }
+        if mayBeInInputLines || session.settings.keepsGoing { continue }  // The real run might get past this line.
         report(ShellError(any: error), at: first, in: reader)
       }
     }

@@ -5,7 +5,7 @@ import ShellLanguage
 import ShellTerminal
 
 extension Shell {
-  /// A note about ETCD_ variables, as Docker Compose files set them. Only `etch serve` reads those.
+  /// Tells the user that ETCD_ variables, as set by Docker Compose files, are ignored. Only `etch serve` reads them.
   func noteOnServerVariables(in environment: [String: String]) -> Warning? {
     // Skip ETCD_CONFIG_FILE, which has its own warning, and ETCD_VERSION, which CI jobs use for downloads.
     let ignored = environment.keys.filter {
@@ -28,7 +28,7 @@ extension Shell {
     let isNewDirectory = dataDirectory?.isNew ?? false
     let start = isNewDirectory ? try launch.start(inNewDirectory: requested, console) : requested
     let local = try await localNodes.boot(start, launch.embedded)
-    // For a copy, which always needs a new directory, print the note only at a terminal.
+    // Report a new directory. A copy of a snapshot always needs one, so report that case only at a terminal.
     if let directory = start.directory, isNewDirectory, console.isTerminal || !start.isCopy {
       console.writeErrorLine("note: created a new data directory in \(directory)")
     }
@@ -53,7 +53,7 @@ extension Shell {
 }
 
 extension Session.Node {
-  /// The exit status of a session on this node. A session whose node could not store a write has not succeeded.
+  /// Returns `status`, but replaces success with an I/O error if the node could not store a write on disk.
   func exitStatus(after status: Int32) -> Int32 {
     guard status == ExitStatus.success, dataDirectory != nil else { return status }
     let hasFailed = etcd.embeddedStorageFailures.contains { failure in

@@ -4,7 +4,7 @@ import ShellLanguage
 import ShellTerminal
 import Synchronization
 
-// `-- PROGRAM` and `--stay`.
+// What etch does after its script: run the program of `-- PROGRAM`, or keep serving for `--stay`.
 extension Shell {
   /// Unsets ETCDCTL_ENDPOINTS and similar variables, so that child processes can't reach another cluster by accident.
   /// Call this before the node starts, because changing the environment is not thread-safe.
@@ -54,7 +54,7 @@ extension Shell {
     return ExitStatus.interrupted
   }
 
-  /// Creates the session that serves the lab socket. It has default settings, and takes timeouts from the requests.
+  /// Creates the session that runs the program's `lab` commands, with default settings and each request's own timeout.
   private func labSession(beside session: Session) -> Session {
     var node = session.node
     node.commandTimeout = nil

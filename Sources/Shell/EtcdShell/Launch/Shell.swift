@@ -37,12 +37,11 @@ public struct Shell: Sendable {
     var console = makeConsole(for: terminal)
     var command: [Word] = []
     do {
-      var launch = try Launch(
-        arguments: arguments, environment: environment, isInteractive: terminal.isInputTerminal)
+      var launch = try Launch(arguments: arguments, environment: environment, isInteractive: terminal.isInputTerminal)
       if case .oneShot(let words) = launch.mode, program == .etch { command = words }
       if launch.runsProgram {
         launch.programOutput = Self.reserveStandardOutput()
-        console = makeConsole(for: Terminal(environment: environment))
+        console = makeConsole(for: Terminal(environment: environment))  // Standard output has changed.
       }
       for warning in launch.warnings { try warning.issue(on: console, with: launch.settings) }
       return try await run(launch, console, environment)
@@ -106,7 +105,7 @@ public struct Shell: Sendable {
     for warning in node.warnings { try warning.issue(on: console, with: launch.settings) }
     node.launchArguments = launch.node == .remote ? launchArguments : launch.nodeArguments
     node.isDefaultForPrograms = launch.isNodeDefaultForPrograms
-    // Dry runs and atomic scripts get no lab socket, because injected faults can't be deferred like writes.
+    // Dry runs and atomic scripts can't use the lab socket, because injected faults can't be deferred like writes.
     if !node.isEmbedded, !launch.settings.writes.isHeldBack { node.labSocket = launch.labSocket }
     let status = await withTaskExecutorPreference(node.executor) { [launch, node] in
       switch launch.mode {
@@ -181,8 +180,7 @@ public struct Shell: Sendable {
     let session = Session(
       node: node, console: console, input: input, mode: mode, table: launch.table, settings: launch.settings,
       program: launch.program, executablePath: launch.executablePath, isUnderSudo: launch.isUnderSudo,
-      localNodes: localNodes, historyFile: historyFile,
-      startupFile: launch.startupFile,
+      localNodes: localNodes, historyFile: historyFile, startupFile: launch.startupFile,
       credentials: launch.credentials, connection: launch.connection, findContext: Connection.findContext
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
@@ -211,6 +209,7 @@ public struct Shell: Sendable {
       let name = launch.replay.map { "replay of \($0.directory)" } ?? "copy of \(source.path)"
       let start = LocalNodes.Start.copy(of: source, directory: directory, nodeCount: launch.nodeCount)
       let node = try await boot(start, directory ?? name, &launch, console)
+      // A replay that ends early may stop in the middle of a Kubernetes namespace's deletion, so point those out.
       guard launch.replay?.lastRevision != nil else { return node }
       for deletion in await PendingDeletion.ofNamespaces(in: node.etcd) {
         console.writeErrorLine("note: \(deletion.namespaceText)")
@@ -226,7 +225,7 @@ public struct Shell: Sendable {
 
   static func report(_ error: any Error, _ console: Console, _ program: ProgramName) -> Int32 {
     let error = ShellError(any: error)
-    // No session is running, so the reader is at the system shell.
+    // No session is running, so suggested commands are formatted for the system shell.
     let text = error.text(forPerson: console.isErrorTerminal && program == .etch) {
       SuggestedCommand.Label.run.rawValue + $0.text
     }

@@ -46,7 +46,7 @@ final class Differences: Sendable {
   func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
     let (old, new) = (change.old?.value, change.new?.value)
     let evidence = neededEvidence
-    // The policy is read for each change, because an import marks keys as secret while it runs.
+    // Read the policy anew for each change, because an import records more keys as secret while it runs.
     let secretPolicy = hidesSecrets ? invocation.secretPolicy : SecretPolicy(showsSecrets: true)
     let hidden = secretPolicy.hiddenSides(from: old, to: new, named: change.key, on: evidence)
     let isSecret = hidden.old || hidden.new
@@ -70,7 +70,7 @@ final class Differences: Sendable {
       }
       if isSecret, let fields = secretPolicy.changedFields(from: old, to: new, named: change.key, on: evidence) {
         if old != new { write("@@ ", Data("\(fields.heading) @@".utf8), TerminalStyle.dim) }
-        return write(fields.lines)
+        return write(fields.lines)  // Shows the changed fields of a document, with only its secrets masked.
       }
       let (oldText, newText) = LineDifference.comparable(old, new, decodes: decodesValues)
       if hidden.old == hidden.new {
@@ -82,7 +82,8 @@ final class Differences: Sendable {
     }
   }
 
-  /// How certain it must be that a value is secret before it is masked. The threshold is lowest for a person.
+  /// How certain it must be that a value is secret before it is masked. From weak to strong: it looks like a secret
+  /// (for a person), contains a random token (for other text), or has a credential's name (for JSON).
   private var neededEvidence: SecretEvidence {
     if invocation.personTypesAndReads { .appearance } else if invocation.printsFields { .name } else { .token }
   }

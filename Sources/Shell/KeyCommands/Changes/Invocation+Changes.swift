@@ -34,6 +34,7 @@ extension Invocation {
     let head = head ?? change.kind.sign + label(ofKey: change.key)
     let hidden = secretPolicy.hiddenSides(from: change.old?.value, to: change.new?.value, named: change.key)
     if hidden.old || hidden.new { return secretLines(of: change, hiding: hidden, after: head) }
+    // `lines(of:)` shows no value for a deletion, so format the deleted value separately.
     guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }
     return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(after: head)
   }

@@ -25,7 +25,7 @@ struct OwnerCheck {
   /// Limits the lookups of owners, because each one reads the names of all objects of a kind.
   private static let lookupsMax = 50
 
-  /// The key of one dependent object for each list of owners.
+  /// The key of one written object for each distinct list of owners.
   private var dependents: [[Owner]: Data] = [:]
   private var writtenUIDs: Set<String> = []
 
@@ -41,7 +41,7 @@ struct OwnerCheck {
   }
 
   func report(for invocation: Invocation) async {
-    let suspects = dependents.filter { writtenUIDs.isDisjoint(with: $0.key.map(\.uid)) }
+    let suspects = dependents.filter { writtenUIDs.isDisjoint(with: $0.key.map(\.uid)) }  // Skips restored owners.
     for (owners, key) in suspects.sorted(by: { $0.value.lexicographicallyPrecedes($1.value) }).prefix(Self.lookupsMax) {
       guard (try? await Self.areMissing(owners, of: key, in: invocation.etcd)) == true else { continue }
       let owner = "\(owners[0].kind) \(owners[0].name)".escapingControls

@@ -6,7 +6,7 @@ import ShellLanguage
 
 // Plans that consist of a single request. The individual changes are computed only for a preview.
 extension Plan {
-  /// Sends a transaction. After a confirmation, it gets the extra condition that its keys are still as they were shown.
+  /// Sends a transaction. If the user confirms it, adds the condition that its keys are still as they were shown.
   ///
   /// - Parameter send: sends the request without that condition.
   /// - Returns: nil after a dry run.
@@ -33,7 +33,7 @@ extension Plan {
     return response?.onlyDeletion
   }
 
-  /// Previews or confirms a request that can't be made conditional. After a confirmation, checks its keys for changes.
+  /// Previews or confirms a request that can't be made conditional. Throws if its keys change during the confirmation.
   ///
   /// - Returns: false after a dry run.
   func confirmUnguarded(_ preview: ChangeSet, asking question: (ChangeSet.Summary) -> String) async throws -> Bool {
@@ -88,7 +88,7 @@ extension Plan {
         return response
       }
     } catch {
-      // A full etcd may refuse transactions but accept a deletion, so check the keys here and send the plain request.
+      // With NOSPACE, etcd may refuse a transaction but accept a deletion. So check the keys here, and call `send`.
       let onlyDeletes = request.success.allSatisfy { !$0.requestDeleteRange.key.isEmpty }
       guard error.is(.noSpace), onlyDeletes else { throw error }
       if try await preview.changedKey() == nil { return try await send() }

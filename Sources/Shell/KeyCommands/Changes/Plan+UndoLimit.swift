@@ -2,8 +2,8 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 
-// `undo` keeps the previous values only up to a limit. A person learns beforehand if the changes exceed it: in the
-// question, or in a message if `--yes` skips the question.
+// `undo` keeps the previous values only up to a size limit. If the changes exceed it, the user is told beforehand: in
+// the confirmation question, or in a message if `--yes` skips the question.
 extension Plan {
   private var undoLimit: Int { invocation.session.withWriteLog { $0.journal.valueLimit } }
 

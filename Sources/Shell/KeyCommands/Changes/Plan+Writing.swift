@@ -23,7 +23,7 @@ extension Plan {
         progress.advance(by: steps.count)
       }
       var largest = ChangeSet.Step()
-      var owners = OwnerCheck()
+      var owners = OwnerCheck()  // Finds Kubernetes objects whose owners are gone.
       let summary: ChangeSet.Summary
       do {
         defer { progress.end() }
@@ -68,7 +68,7 @@ extension Plan {
     if writer.writtenCount + writer.unknownCount > 0 {
       return invocation.failure(await explained(error), leaving: progressText(of: writer, done))
     }
-    // Nothing was written. That needs saying only after a conflict or a cancellation.
+    // Nothing was written. Say so only after a conflict or a cancellation.
     guard error is ChangeWriter.Conflict || Task.isCancelled else { return error }
     return invocation.failure(await explained(error), leaving: "nothing was written")
   }
@@ -88,7 +88,7 @@ extension Plan {
     if writer.unknownCount > 0 {
       progress += "; etcd did not confirm \(writer.unknownCount) more, which may also have been \(done)"
     }
-    // Don't suggest repeating a command that takes a revision, because -1 or 5m would now mean a different one.
+    // Don't suggest repeating a command that takes a revision, because a relative one such as -1 or 5m has moved since.
     let isRepeatable =
       !invocation.isGiven(Revision.start) && !invocation.command.parameters.contains { $0.kind == .pastKey }
     if Task.isCancelled, isRepeatable { progress += "; run the same command again to finish" }

@@ -7,8 +7,8 @@ import ShellLanguage
 import ShellOutput
 import ShellTerminal
 
-/// Takes a change set through the stages that all commands share: dry run, confirmation, writing with a progress bar,
-/// and a report if the writes stop halfway.
+/// Takes a command's planned writes (a ``ChangeSet``) through the stages that all commands share: dry run,
+/// confirmation, writing with a progress bar, and a report if the writes stop halfway.
 struct Plan: Sendable {
   /// The flags of every command that writes many keys.
   static let flags = Flag.list(DryRun.flag, Confirmation.yes)
@@ -89,14 +89,14 @@ struct Plan: Sendable {
 
   func showDryRun(of changes: ChangeSet) async throws {
     let outcome = try await list(changes)
-    // ndjson gets no totals, because scripts take each of its lines for a key.
+    // Print the totals only for json. Scripts that read ndjson treat each line as a key.
     if invocation.format == .json { invocation.report(outcome.fields + ["dry run": .flag(true)]) {} }
     invocation.hint("this would \(outcome.summary.text)")
   }
 
   func list(_ changes: ChangeSet) async throws -> Outcome {
     let differences = Differences(invocation)
-    var owners = OwnerCheck()
+    var owners = OwnerCheck()  // Finds Kubernetes objects whose owners are gone.
     let summary = try await changes.walk { step in
       step.changes.forEach(show ?? differences.showKey)
       owners.add(step)

@@ -17,7 +17,7 @@ enum Registry {
   /// - Parameter neighbours: other keys of the same resource, if some were read.
   static func harm(of value: Data, at key: Data, beside neighbours: [KeyValue] = []) -> String? {
     guard contains(key), EncryptedValue(value) == nil else { return nil }
-    // An encrypted neighbour belongs to Kubernetes, but its kind is unknown and left empty.
+    // An encrypted neighbour counts as a Kubernetes object. Its kind is unknown, so it gets an empty string.
     let kinds = neighbours.compactMap { EncryptedValue($0.value) == nil ? KubernetesObject($0.value)?.kind : "" }
     // If no neighbour is a Kubernetes object, assume that this /registry belongs to another program.
     if kinds.isEmpty, !neighbours.isEmpty { return nil }
@@ -29,7 +29,7 @@ enum Registry {
     if let usual = kinds.first(where: { !$0.isEmpty }), !kinds.contains(object.kind) {
       return "the new value of \(name) has the kind \(object.kind), not \(usual), \(failure)"
     }
-    guard let path = object.path else { return nil }
+    guard let path = object.path else { return nil }  // NAME or NAMESPACE/NAME.
     let keyEndsWithPath = key.reversed().starts(with: "/\(path)".utf8.reversed())
     if keyEndsWithPath { return nil }
     return """
@@ -46,7 +46,7 @@ extension Invocation {
     try await confirm(Question("\(harm); write it anyway?"), otherwise: state)
   }
 
-  /// Warns if a step restores a Kubernetes object that is marked for deletion.
+  /// Warns if a step writes a Kubernetes object that is marked for deletion, unless the old value was marked too.
   ///
   /// - Parameter history: the store that the values were read from, if any.
   func warnOfDeletionMarks(in step: ChangeSet.Step, from history: (any Etcd)?) async throws(ShellError) {
@@ -74,6 +74,7 @@ extension Invocation {
     try await warnOfDeletionMarks(in: step, from: nil)
   }
 
+  /// Like ``Registry/harm(of:at:beside:)``, but first reads a few neighbouring keys to compare the value with.
   func harm(of value: Data, at key: Data) async -> String? {
     var directory = key[...]
     var neighbours: [KeyValue] = []

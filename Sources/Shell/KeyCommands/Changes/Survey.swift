@@ -17,7 +17,7 @@ struct Survey {
   /// The memory that `undo` needs for the previous values, as far as the steps include them.
   let undoSize: Int
   private let tallies: [KeyChange.Kind: KeyTally]
-  /// The write to Kubernetes' keys that is checked in depth: the first that looks harmful, or else simply the first.
+  /// The Kubernetes write to compare with its neighbouring keys: the first that looks harmful, or else the very first.
   private let writeToCheck: KeyValue?
 
   init(of changes: ChangeSet, _ visit: (ChangeSet.Step) -> Void) async throws {
@@ -57,7 +57,7 @@ struct Survey {
     if let writeToCheck, let harm = await invocation.harm(of: writeToCheck.value, at: writeToCheck.key) {
       question.text = "\(harm); \(text)"
     }
-    guard tallies.values.contains(where: { !$0.isComplete }) else { return question }
+    if tallies.values.allSatisfy(\.isComplete) { return question }  // `lines` already names every key.
     question.listAll = { [changes] show in
       try await changes.walk { step in
         for change in step.changes { show(change.kind.sign + Quoting.name(change.key)) }

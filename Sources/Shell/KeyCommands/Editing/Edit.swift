@@ -43,7 +43,7 @@ private struct Editing {
   private var revision: Int64
   private var value: EditedValue
   private var file: EditedFile
-  private var isMerged = false
+  private var isMerged = false  // True after a merge with another client's change, which may leave conflict markers.
 
   private var unsavedNote: String { "nothing was written; your text is in \(file.path)" }
 
@@ -197,7 +197,7 @@ extension Data {
 }
 
 extension Document.Place {
-  /// The line and the one before it, where a comma is often missing or left over, and a mark below the column.
+  /// The error's line with a `^` below its column, after the previous line, which often has a comma mistake.
   fileprivate func excerpt(of text: Data) -> [String] {
     let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).prefix(line).suffix(2)
       .map { String(decoding: $0, as: UTF8.self).replacing("\t", with: " ") }

@@ -8,7 +8,7 @@ import StoredValues
 struct EditedValue {
   private enum Form {
     case kubernetes(KubernetesObject)
-    /// The spacing to restore, for JSON that was on one line.
+    /// JSON. If it was stored on one line, the payload is the spacing to restore after editing.
     case json(PrettyJSON.Spacing?)
     case yaml, protobuf, other
   }
@@ -20,7 +20,7 @@ struct EditedValue {
   /// - Parameter decodes: whether to reformat and validate JSON and YAML. False in scripts, which expect stored bytes.
   init(_ stored: Data, of key: Word, decodes: Bool) throws(ShellError) {
     self.stored = stored
-    let fragile = FragileForm(of: stored)
+    let fragile = FragileForm(of: stored)  // Nil unless the value has a format that an edit could easily break.
     if let object = KubernetesObject(stored), decodes || !object.isJSON {
       form = .kubernetes(object)
       text = Data(object.yaml())

@@ -20,7 +20,7 @@ enum LineMerge {
     let theirPositions: [Int?] = positions(of: base, in: theirs) + [theirs.count]
     var result: [Data] = []
     var start = (base: 0, yours: 0, theirs: 0)
-    // A line that both sides kept ends a hunk.
+    // Each base line that both sides have kept ends a hunk. Merge that hunk, and then append the line itself.
     for index in 0...base.count {
       guard let yourEnd = yourPositions[index], let theirEnd = theirPositions[index] else { continue }
       let yourHunk = Array(yours[start.yours..<yourEnd])

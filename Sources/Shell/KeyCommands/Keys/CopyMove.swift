@@ -57,7 +57,7 @@ private struct Transfer {
     let isIntoDirectory = !isPrefix && destination.last == DirectoryPath.separator
     let name = old.split(separator: DirectoryPath.separator, omittingEmptySubsequences: false).last ?? Data()
     let new = destination + (isIntoDirectory ? name : Data())
-    // A copy from a past revision may overlap its source, because writing doesn't change that revision.
+    // `cp` can read from a past revision. Source and destination may then overlap, as writes don't change the past.
     let pastRevision = isMove ? 0 : invocation.viewpoint.revision  // 0 means the current revision.
     if isPrefix, pastRevision == 0, old != new { try refuseOverlap(old, new) }
     if old == new, pastRevision == 0 {
@@ -72,7 +72,7 @@ private struct Transfer {
     if maxModRevision == 0, target != nil {
       throw ShellError("\(invocation.quoted(new)) already exists", remedy: "to overwrite the key, omit --if-rev 0")
     }
-    // Confirm overwriting a key inside a directory, since the command line doesn't name that key.
+    // Confirm a prefix, a write to Kubernetes' keys, and overwriting a key that the command line doesn't name in full.
     let overwritesUnnamedKey = isIntoDirectory && target != nil
     let plan = Plan(
       invocation: invocation, needsConfirmation: isPrefix || overwritesUnnamedKey || Registry.contains(new))
@@ -80,22 +80,22 @@ private struct Transfer {
     let lookup = try await TargetLookup(
       for: isPrefix ? KeyRange(prefix: new) : KeyRange(key: new), in: plan, foundAtPrompt: target)
     let changes = ChangeSet { take in
-      // `afterCompaction` lets the scan resume at a later revision. That is safe, as each write checks its source key.
+      // Passing `afterCompaction` lets the scan resume at a later revision. This is safe: each write checks its source.
       var scan = FilteredScan(
         isPrefix ? KeyRange(prefix: old) : KeyRange(key: old), invocation.filter, on: invocation.etcd,
         at: pastRevision == 0 ? revision : pastRevision, afterCompaction: {})
-      var trace = RenamingTrace(from: old, to: new, isCopy: true, by: invocation)
+      var trace = RenamingTrace(from: old, to: new, isCopy: true, by: invocation)  // Keeps secret values masked.
       while let page = try await scan.next() {
         let names = page.map { new + $0.key.dropFirst(old.count) }
         let targets = try await lookup.targets(among: names, at: revision, by: invocation)
         for (kv, name) in zip(page, names) {
           trace.add(kv.value, at: name)
-          let source = KeyChange(key: kv.key, old: kv)
+          let source = KeyChange(key: kv.key, old: kv)  // The source's deletion. A copy uses only its condition.
           let target = KeyChange(
             key: name, old: targets[name], new: KeyValue(name, kv.value, lease: isMove ? kv.lease : 0))
           var conditions = pastRevision == 0 ? [source.condition] : []
           if let maxModRevision {
-            if plan.isPreviewed, target.old?.modRevision ?? 0 > maxModRevision {
+            if plan.isPreviewed, (target.old?.modRevision ?? 0) > maxModRevision {
               throw ShellError(
                 "\(invocation.quoted(name)) was modified after revision \(maxModRevision)",
                 cause: "the --if-rev condition failed, so nothing was written")
@@ -143,7 +143,7 @@ private struct Transfer {
     }
   }
 
-  /// The key that would be replaced. Refuses a directory that was typed without its slash.
+  /// Returns the key that would be replaced. Without --if-rev, throws if `name` is a directory that lacks its slash.
   private func existingTarget(_ name: Data, isIntoDirectory: Bool) async throws -> KeyValue? {
     // Ignore read errors, because a user may write a key without the right to read it.
     if let found = try? await invocation.etcd.pair(name).kv { return found }
@@ -159,7 +159,8 @@ private struct Transfer {
       status: ExitStatus.conditionFailed, at: destinationWord)
   }
 
-  /// Refuses `.` and `..` segments that would become part of the key. Only leading ones are resolved, after `cd`.
+  /// Refuses `.` and `..` segments that would become part of the key, unless --if-rev is given. Such segments refer to
+  /// directories only at the start of a name, and only after `cd`.
   private func refuseDotSegments() throws(ShellError) {
     let segments = destinationWord.bytes.split(separator: DirectoryPath.separator)
     guard segments.contains(where: { $0.elementsEqual(".".utf8) || $0.elementsEqual("..".utf8) }),

@@ -50,7 +50,7 @@ extension Command {
 }
 
 extension Invocation {
-  /// - Returns: nil after a dry run.
+  /// Deletes the range, except for any keys that a pattern or `--exclude` filters out. Returns nil after a dry run.
   fileprivate func delete(_ request: DeleteRangeRequest) async throws -> DeleteRangeResponse? {
     var plan = Plan(invocation: self, needsConfirmation: !request.range.isSingleKey)
     // A script's dry run lists the keys without a sign before them.

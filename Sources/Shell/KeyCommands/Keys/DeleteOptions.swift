@@ -41,8 +41,7 @@ struct DeleteOptions: CommandOptions {
 }
 
 enum DeleteFlags {
-  static let fromKey = Flag.scope(
-    "from-key", "delete this key and all keys that sort after it in byte order")
+  static let fromKey = Flag.scope("from-key", "delete this key and all keys that sort after it in byte order")
   static let previous = Flag.bool("prev-kv", "print the deleted keys with their values")
   static let range = Flag.scope(
     "range", "delete every key from the first argument up to, but not including, the second")

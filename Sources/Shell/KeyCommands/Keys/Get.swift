@@ -37,7 +37,7 @@ extension Command {
 
     if response.count == 0 {
       if !options.allowsMissingKey {
-        // At the prompt, this starts the command again if the name only lacked a slash.
+        // At the prompt, this throws to rerun the command if the key was only missing a slash.
         try await invocation.retryAfterMiss()
         try await invocation.failIfKeyIsRequired(by: request, at: response.header.revision)
       }
@@ -49,7 +49,7 @@ extension Command {
 }
 
 extension Invocation {
-  /// Finding nothing is an error for a pattern, and for a single key in the formats that would print nothing.
+  /// Throws if an empty result is an error: for a pattern, and for a single key in a format that would print nothing.
   fileprivate func failIfKeyIsRequired(by request: RangeRequest, at revision: Int64) async throws {
     if isPattern(at: 0) { throw noMatch(for: words[0]) }
     let printsNothing = !request.countOnly && (format == .simple || format == .yaml)

@@ -33,7 +33,7 @@ struct GetOptions: CommandOptions {
     allowsMissingKey = arguments[GetFlags.missingOK]
     isStreamed = arguments[GetFlags.stream]
     isSerializable = arguments[Consistency.flag] == .serializable
-    // Reject a negative limit, except when imitating etcdctl, which sends it. etcd ignores it.
+    // `count` rejects a negative limit. When imitating etcdctl, send a negative limit anyway; etcd ignores it.
     limit = arguments.conventions.extendsArguments ? try arguments.count(GetFlags.limit) : arguments[GetFlags.limit]
     modified = try RevisionBounds(from: GetFlags.minModRevision, to: GetFlags.maxModRevision, in: arguments)
     created = try RevisionBounds(from: GetFlags.minCreateRevision, to: GetFlags.maxCreateRevision, in: arguments)
@@ -91,8 +91,7 @@ private struct RevisionBounds {
 }
 
 enum GetFlags {
-  static let fromKey = Flag.scope(
-    "from-key", "read this key and all keys that sort after it in byte order")
+  static let fromKey = Flag.scope("from-key", "read this key and all keys that sort after it in byte order")
   static let limit = Flag.integer("limit", "read at most this many keys")
   static let order = Flag.choice("order", of: Order.self, "the direction in which to sort") { "bad sort order \($0)" }
   static let target = Flag.choice("sort-by", of: Target.self, "the field to sort by") { "bad sort target \($0)" }

@@ -25,7 +25,7 @@ struct GetPrinter {
   private var heldBack: [KeyValue] = []
   private var unprintedYAML: [[UInt8]] = []
 
-  /// Throws if the flags don't suit the format or the reader.
+  /// Chooses the form of the output. Throws if the flags don't suit the output format or the pipeline.
   init(for request: RangeRequest, _ options: GetOptions, _ invocation: Invocation) throws {
     self.options = options
     self.invocation = invocation
@@ -53,7 +53,7 @@ struct GetPrinter {
       throw ShellError.badArguments(
         "print-value-only is only for `--write-out=simple`", at: invocation.word(of: GetFlags.valueOnly))
     }
-    if !isOneKey, printsKeysAndValues, invocation.session.settings.isPipelineStored {
+    if !isOneKey, printsKeysAndValues, invocation.session.settings.isPipelineStored {  // As in `get … | put KEY`.
       throw ShellError.badArguments(
         "the pipeline would get the names of the keys too, so nothing was written",
         remedy: "name one key, or add --print-value-only", at: invocation.words[0])
@@ -99,11 +99,11 @@ struct GetPrinter {
   }
 
   private mutating func print(_ response: RangeResponse, isLast: Bool) async throws {
-    // Unlike the other forms, this one can be chosen only once the first values are known.
+    // Unlike the other forms, `.objects` can be chosen only once the first values are known.
     if form == .response, !hasPrinted, invocation.pipeSelectsFields(of: response.kvs, isOneKey: isOneKey) {
       form = .objects
     }
-    if form != .response { invocation.willPrint(response.kvs) }
+    if form != .response { invocation.willPrint(response.kvs) }  // Tracks secrets. `show(_:part:)` does so itself.
     switch form {
     case .response:
       let isValueOnly = options.printsValueOnly || (isOneKey && invocation.format == .yaml)
@@ -125,7 +125,7 @@ struct GetPrinter {
   private func printBareValue(of kv: KeyValue) {
     if let decoded = invocation.pipedValue(kv.value) { return invocation.console.writeLine(decoded) }
     if let variable = invocation.console.result {
-      variable.take(kv)
+      variable.take(kv)  // For `let NAME = get KEY`.
     } else if invocation.personReadsMessages, KubernetesObject(kv.value)?.isJSON == false {
       invocation.inform("this Kubernetes object is stored in a binary format; add -w yaml to print it as kubectl does")
     }

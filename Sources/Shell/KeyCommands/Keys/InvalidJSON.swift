@@ -5,7 +5,7 @@ import ShellCore
 import ShellLanguage
 
 extension Invocation {
-  /// The member's own copy of a key, which is enough for a warning and is available without a quorum.
+  /// Reads a key with a quick serializable read, which is accurate enough for a warning and works without a quorum.
   private func localCopy(of key: Data) async -> KeyValue? {
     let read = RangeRequest.with {
       $0.key = key

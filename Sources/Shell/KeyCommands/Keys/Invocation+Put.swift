@@ -16,8 +16,9 @@ extension Invocation {
     try await warnIfKubernetesWouldDelete(in: request)
     let isDryRun = self[DryRun.flag]
     let isPlain = condition == nil && timeToLive == nil && !isDryRun
-    // Test for the prompt here instead of in the callees, so that a script's puts avoid two async calls.
+    // The callees test for the prompt too, but testing here spares a script's puts two async calls.
     if asksForConfirmation, !isDryRun { try await confirmValue(of: request) }
+    // At the prompt, check a new key's name for typos. The same request carries out a plain put to an existing key.
     if isTypedAtPrompt, let response = try await overwriteOrCheckName(with: isPlain ? request : nil) {
       return .done(response)
     }

@@ -15,7 +15,8 @@ struct PromptPut {
   let invocation: Invocation
 
   func run() async throws {
-    guard invocation.inner != nil else { return try await send(try await options.request(for: invocation)) }
+    let endsPipeline = invocation.inner != nil
+    guard endsPipeline else { return try await send(try await options.request(for: invocation)) }
     let (request, revision) = try await requestFromPipeline()
     try await send(request, revisionBeforePipeline: revision)
   }
@@ -24,12 +25,12 @@ struct PromptPut {
     var request = request
     // The result says what has changed, so it needs the previous value.
     if !invocation[DryRun.flag] { request.prevKv = true }
-    // A condition that the user has typed takes the place of the pipeline's.
+    // Require that the key has not changed while the pipeline ran, unless the user has typed another condition.
     let condition = options.writeCondition ?? revisionBeforePipeline.map { .modified($0) }
     switch try await invocation.put(request, when: condition, leasedFor: options.timeToLive) {
     case .done(let response): try await show(response, to: request)
     case .refused(let current, let revision):
-      if let revisionBeforePipeline, revisionBeforePipeline != current?.modRevision ?? 0 {
+      if let revisionBeforePipeline, revisionBeforePipeline != (current?.modRevision ?? 0) {
         throw ShellError(
           "\(invocation.words[0].shown) was changed while the pipeline ran, so nothing was written",
           remedy: "run the line again", status: ExitStatus.conditionFailed)
@@ -47,7 +48,7 @@ struct PromptPut {
     let old = try await invocation.etcd.pair(request.key).kv
     let result = KeptResult(errors: invocation.session.console)
     let output = Console(sink: result, to: .redirection())
-    let trace = ValueTrace(for: invocation)
+    let trace = ValueTrace(for: invocation)  // Finds out whether the output contains secrets.
     do {
       try await invocation.runInner(on: output, tracedBy: trace)
     } catch let failure as ExitAfterReport {
@@ -120,7 +121,8 @@ struct PromptPut {
     if let old, old.lease != 0, options.lease == .none, !request.ignoreLease { informOfDetachment(from: old.lease) }
   }
 
-  /// Echoes a typed value, which a comment or operator may have cut short, but not a variable, which may be secret.
+  /// The line for a new key. It echoes a literal value, which a comment or an operator may have cut short. It omits a
+  /// secret, and a value from a variable, which may be secret.
   private func line(forCreated kv: KeyValue) -> String {
     let head = "OK, created \(Quoting.name(kv.key, isKey: true))"
     let isLiteral = invocation.words.count > 1 && invocation.words[1].valueParts.isEmpty

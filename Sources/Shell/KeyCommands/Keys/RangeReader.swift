@@ -18,14 +18,14 @@ struct RangeReader {
     return try await invocation.etcd.range(request)
   }
 
-  /// False with an order, a limit or another setting that applies to the range as a whole.
+  /// True for a range that has no order, limit or other setting for the range as a whole, unless imitating etcdctl.
   private func canReadInPages(_ request: RangeRequest) -> Bool {
     guard !request.rangeEnd.isEmpty, invocation.conventions.readsInPages else { return false }
     let plainRequest = RangeRequest(request.range, at: request.revision) { $0.keysOnly = request.keysOnly }
     return request == plainRequest
   }
 
-  /// Each page has its own time limit, so a range of any size can be read.
+  /// Passes each page to `receive`. Each page has its own time limit, so a range of any size can be read.
   private func readPages(of request: RangeRequest, _ receive: (RangeResponse) async throws -> Void) async throws
     -> RangeResponse
   {

@@ -14,7 +14,7 @@ struct Removal {
 
   init(_ plan: Plan) { self.plan = plan }
 
-  /// Runs `rm`. Deletes nothing unless every argument selects a key, in case a name with a space was left unquoted.
+  /// Runs `rm`. Deletes nothing if any argument selects no key, since it may be part of an unquoted name with a space.
   func run() async throws {
     var selected: KeySet = []
     for index in invocation.words.indices {
@@ -66,7 +66,7 @@ struct Removal {
     for key in try await keys(in: KeyRange(prefix: invocation.prefix(at: index)), at: index) {
       let skipsDirectories = !isRecursive && !invocation[Scope.prefix]
       if skipsDirectories, let match = filter.match(in: key), match.last == DirectoryPath.separator {
-        if match != lastSkipped { skipped.add(match) }
+        if match != lastSkipped { skipped.add(match) }  // A directory's keys are adjacent, so this adds it once.
         lastSkipped = match
       } else {
         found.append(key)

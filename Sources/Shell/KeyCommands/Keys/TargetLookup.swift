@@ -7,7 +7,7 @@ import ShellCore
 enum TargetLookup {
   /// Reads the targets in full, for a preview or for the counts in JSON output.
   case exact
-  /// Reads only names and leases, for the note about overwritten keys. A denied read is ignored.
+  /// Reads only names and leases, for the note that tells the user which keys were overwritten. Ignores a denied read.
   case brief
   /// No read is needed: this is the only existing target, or nil if there is none.
   case known(KeyValue?)
@@ -48,7 +48,7 @@ enum TargetLookup {
   }
 
   private static func namesAndLeases(of names: [Data], by invocation: Invocation) async throws -> KeyMap<KeyValue> {
-    // Try one `keysOnly` range over all names, but not from etcd 3.7 on, where it omits the leases.
+    // Try one `keysOnly` range from the first name through the last, except from etcd 3.7 on, where it omits leases.
     if names.count > 1, await invocation.serverRelease < .etcd37 {
       let request = RangeRequest(KeyRange(key: names[0], end: names[names.count - 1] + [0])) {
         $0.keysOnly = true

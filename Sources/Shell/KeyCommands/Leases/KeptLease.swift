@@ -12,7 +12,8 @@ final class KeptLease: Sendable {
   private let validity: Validity
 
   private final class Validity: Sendable {
-    /// The time until which the lease is certain to exist. It is 5% early, which leaves time to signal a program.
+    /// The time until which the lease is certain to exist. It is 5% of the TTL early, to leave time to signal the
+    /// program that relies on the lease.
     let end = Mutex(ContinuousClock.now)
     let isGone = Atomic(false)
 
@@ -77,7 +78,7 @@ final class KeptLease: Sendable {
 extension Etcd {
   /// Renews a lease until it has ended. Failed renewals are reported to `outage` and retried while the lease lasts.
   ///
-  /// - Throws: the error of the first renewal, or of the last one in the lease's time to live.
+  /// - Throws: the error of a renewal that fails once the lease may have expired, or while its TTL is still unknown.
   func keepAlive(
     _ id: Int64, grantedFor timeToLive: Int64? = nil, outage: Outage? = nil,
     _ renewed: (LeaseKeepAliveResponse) async throws -> Void
@@ -111,8 +112,8 @@ extension Etcd {
         try await Task.sleep(for: pause)
         let requestTime = ContinuousClock.now
         do {
-          let limit = ttl == .zero ? CommandTimeout.current : max(ttl / 3, .seconds(1))
-          let response = try await CommandTimeout.$current.withValue(limit) {
+          let timeout = ttl == .zero ? CommandTimeout.current : max(ttl / 3, .seconds(1))
+          let response = try await CommandTimeout.$current.withValue(timeout) {
             try await leaseKeepAlive(.with { $0.id = id })
           }
           guard response.ttl > 0 else { return }
@@ -122,13 +123,13 @@ extension Etcd {
           end = requestTime + ttl
         } catch let error as EtcdError where error.code != .cancelled {
           try failed(error, .now >= end)
-          pause = min(ttl / 20, .milliseconds(500))
+          pause = min(ttl / 20, .milliseconds(500))  // Retry soon.
         }
       }
     }
     guard let source = unwrapped as? any LeaseRenewalSource else { return try await renewUntilGone() }
-    // Renew early, because etcd's gRPC proxy opens its stream to a member only at the first renewal. The small delay
-    // spares short-lived programs that request.
+    // A remote client keeps one stream open for all renewals. Renew early, because etcd's gRPC proxy opens its stream
+    // to a member only at the first renewal. The small delay spares short-lived programs that request.
     pause = min(pause, .milliseconds(100))
     try await source.keepingRenewalStream(renewUntilGone)
   }

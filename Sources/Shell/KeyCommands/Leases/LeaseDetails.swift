@@ -31,7 +31,7 @@ extension Command {
 }
 
 extension Invocation {
-  /// `lease list -l`: sorted by the time left.
+  /// Runs `lease list -l`, which shows the details of all leases, sorted by the time left.
   func listLeaseDetails() async throws {
     let leases = try await etcd.allLeases().sorted { ($0.ttl, $0.id) < ($1.ttl, $1.id) }
     try show(

@@ -35,7 +35,7 @@ extension Command {
         "this cannot be undone; revoke the lease" + (summary.stepCount == 0 ? "?" : " and \(summary.text)?")
       }
       guard isConfirmed else { return }
-      invocation.session.script.willRevoke(id)
+      invocation.session.script.willRevoke(id)  // Keeps a keep-alive job from reporting the lease as lost.
       try await invocation.show(.leaseRevoke(id: id, try await invocation.etcd.leaseRevoke(.with { $0.id = id })))
     } catch let error as EtcdError {
       throw ShellError(error).rewording { "failed to revoke lease (\($0))" }
@@ -132,7 +132,7 @@ private struct LeaseGrantOptions: CommandOptions {
 
   init(_ arguments: some Arguments) throws {
     let word = arguments.words[0]
-    // etcdctl takes only whole seconds.
+    // Accept a duration such as 1m30s only where etch extends etcdctl, which takes only whole seconds.
     let secondsFromDuration = arguments.conventions.extendsArguments ? Numbers.duration(word.text)?.wholeSeconds : nil
     guard let ttl = Int64(word.text) ?? secondsFromDuration else {
       throw ShellError.badArguments(

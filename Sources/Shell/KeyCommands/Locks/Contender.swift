@@ -12,14 +12,14 @@ import Synchronization
 struct Contender: Sendable {
   let invocation: Invocation
 
-  /// The work to do with a lock or an election that has been won.
+  /// The work to do after winning a lock or an election, and the role that it has as a background job.
   typealias HolderWork = (role: Job.Role, run: @Sendable () async throws -> Void)
 
-  /// Acquires the lock or leadership named by the first argument, uses it, and releases it. With a trailing `&`,
-  /// it is used in the background.
+  /// Acquires the lock or leadership named by the first argument, does the work, and releases it. If the command ends
+  /// with `&`, the work runs as a background job.
   ///
-  /// `wait` joins the queue and returns at its head. `begin` then prepares the work to do. `title` begins the
-  /// background job's description, as in "holding the lock".
+  /// `wait` joins the queue, and returns a `Turn` on reaching its head. `begin` then prepares the work to do. `title`
+  /// is the start of the background job's description, as in "holding the lock".
   func acquire<Turn: Sendable>(
     as title: String, running program: [String] = [], timeToLive: Int64,
     _ wait: @escaping @Sendable (LockRecipe, _ name: Data, KeptLease) async throws -> Turn,
@@ -55,7 +55,7 @@ struct Contender: Sendable {
   ) async throws -> Turn {
     let name = Data(invocation.words[0].bytes)
     let recipe = LockRecipe(invocation.etcd)
-    return try await invocation.waiting {
+    return try await invocation.waiting {  // The first closure tells the user what a long wait is for.
       guard let holder = try await holder(of: name, by: recipe), holder.lease != lease.id else { return nil }
       let isSecret = invocation.secretPolicy.hides(holder.value, named: [], on: .content)
       let proposal = holder.value.isEmpty || isSecret ? "" : " (\(Quoting.quoted(holder.value).truncated(to: 40)))"
@@ -73,15 +73,13 @@ struct Contender: Sendable {
     }
   }
 
-  /// Returns as soon as the lock may be lost: its key was deleted, or its lease may have expired.
-  ///
-  /// - Returns: the cause of the loss.
+  /// Waits until the lock may be lost, as its key was deleted or its lease may have expired. Returns the cause.
   private func waitForLoss(of key: Data, on lease: KeptLease) async throws -> String {
     try await firstResult {
       try await lease.waitForLoss()
       return "the session's lease could not be renewed in time"
     } or: {
-      // Forward only reports of a rewound history. Drop outages, which the other task detects through the lease.
+      // Tell the user if the cluster was wiped or restored. Hide outages, which the other task detects by the lease.
       let observer = Observer<WatchReport> { [show = WatchStream.observer] report in
         if case .historyWentBack = report { show?(report) }
       }
@@ -108,9 +106,9 @@ struct Contender: Sendable {
   /// Prints the lock's key, and returns work that holds the lock until it is lost or the user interrupts it.
   func holding(_ key: Data, _ lease: KeptLease, onLoss message: String) async throws -> HolderWork {
     let response = try await invocation.etcd.range(.with { $0.key = key })
-    // The key is gone if the lease ended during the wait, which an election's `campaign` call doesn't detect.
+    // The key is gone if the lease ended during the wait. An election's `campaign` call doesn't detect that.
     guard let kv = response.kvs.first else { throw EtcdError.sessionExpired }
-    // A lock's key has no value, and a person needs no empty line for it.
+    // A lock's key has an empty value. For a person, omit the empty line that the value would print.
     try await invocation.show(.range(response, keysOnly: invocation.personReadsResults && kv.value.isEmpty))
     invocation.console.flush()
     return (
@@ -139,7 +137,8 @@ struct Contender: Sendable {
       throw ShellError(
         message, cause: cause, remedy: "try again later, or increase --timeout", status: ExitStatus.conditionFailed)
     }
-    // After an outage, the lock is safe to use only once its lease is renewed. Allow at least one request's time.
+    // After an outage, the lock is safe to use only once its lease is renewed. Wait for the renewal until the deadline,
+    // but at least for as long as one request may take.
     let renewalDeadline = max(deadline, .now + (CommandTimeout.current ?? invocation.session.connection.commandTimeout))
     try await firstResult {
       try await lease.waitUntilCertain()
@@ -150,7 +149,7 @@ struct Contender: Sendable {
     return lock
   }
 
-  /// The key of the lock's holder. Locks and elections use the same queue, so this asks for the leader.
+  /// The holder's key; nil if the lock is free. Locks and elections use the same queue, so this asks for the leader.
   private func holder(of name: Data, by recipe: LockRecipe) async throws -> KeyValue? {
     do {
       return try await recipe.leader(.with { $0.name = name }).kv
@@ -170,7 +169,8 @@ struct Contender: Sendable {
     let owner = session.programOwner { isStillHeld.load(ordering: .relaxed) }
     let policy: ChildProcess.StopPolicy = stopsAtLoss ? .standard : .withoutDeadline
     let programTask = Task { try await runChildProcess(program, holding: lock, policy: policy, for: owner) }
-    // This task isn't cancelled with the caller, because the lock may be lost while the program shuts down.
+    // This task returns true if the lock is lost. It isn't cancelled with the caller, because the lock may be lost
+    // while the program shuts down.
     let lossMonitor = Task {
       guard (try? await waitForLoss(of: lock.key, on: lease)) != nil else { return false }
       isStillHeld.store(false, ordering: .relaxed)
@@ -190,6 +190,7 @@ struct Contender: Sendable {
     }
     lossMonitor.cancel()
     let isLost = await lossMonitor.value
+    // Warn if a one-shot `etch lock` was interrupted, but will report success because the program exited with 0.
     if case .success = result, Task.isCancelled, session.mode == .oneShot, session.program == .etch {
       session.warnAfterwards(.programWasInterrupted(status: ExitStatus.success))
     }

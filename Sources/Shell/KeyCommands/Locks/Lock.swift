@@ -33,7 +33,8 @@ extension Command {
       """,
     examples: ["lock /locks/backup echo nobody else does this now", "lock /locks/backup --timeout 30s true"],
     effects: [.administers, .runsPrograms, .keepsRunning],
-    // Removes the effect that doesn't apply: with a program the command ends by itself, and without one it runs none.
+    // Removes the effect that doesn't apply. With a program, the command ends when the program does. Without a program,
+    // it only holds the lock.
     except: { $0.words.count > 1 ? .keepsRunning : .runsPrograms }, output: .plain, runsInBackground: true,
     arityMessage: "lock takes a lock name argument and an optional command to execute"
   ) { invocation in

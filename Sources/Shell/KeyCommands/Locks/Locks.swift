@@ -23,6 +23,7 @@ extension Command {
     let argument = Data(invocation.words.first?.bytes ?? [])
     let isLockName = !invocation.words.isEmpty && argument.last != DirectoryPath.separator
     if isLockName {
+      // At the prompt, also list the locks below the name. Otherwise, or if none is found, list only the named lock.
       let keys = invocation.personTypesAndReads ? try await etcd.contenders(in: argument) : []
       let locksAtOrBelow = keys.compactMap { lockName(of: $0.key, on: $0.lease) }
       names = locksAtOrBelow.isEmpty ? [argument] : Set(locksAtOrBelow)
@@ -53,8 +54,8 @@ extension Command {
       }
     }
     try invocation.show(records)
-    let dependsOnDirectory = names.contains { invocation.viewpoint.key(Array($0)) != Array($0) }
-    if dependsOnDirectory {
+    let wouldResolveToOtherName = names.contains { invocation.viewpoint.key(Array($0)) != Array($0) }
+    if wouldResolveToOtherName {
       invocation.hint(
         "in this directory, a name without a leading slash means another lock; run `cd` to use it as listed")
     }

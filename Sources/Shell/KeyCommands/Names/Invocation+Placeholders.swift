@@ -11,13 +11,14 @@ extension Invocation {
   /// - Parameter revisions: the revisions that the command reads; 0 is the newest.
   func refuseIfBothKeyAndDirectory(inArgument index: Int = 0, at revisions: [Int64] = [0]) async throws {
     let word = words[index]
+    // Check only a name typed with an unquoted final slash, and not if a pattern, -r or --prefix selects many keys.
     guard word.endsBare, word.bytes.last == DirectoryPath.separator, session.isTypedAtPrompt, session.expandsPatterns,
       !isPattern(at: index), !command.flags.contains(where: { $0.role == .scope && isGiven($0) })
     else { return }
     let requests = revisions.map { revision in
       RangeRequest(KeyRange(prefix: word.data), at: revision) {
         $0.keysOnly = true
-        $0.limit = 2
+        $0.limit = 2  // Enough to find the key itself and one key below it.
       }
     }
     let keys: [Data]

@@ -17,7 +17,7 @@ extension Invocation {
     hint(prefix.isEmpty ? text : "\(text) under \(quoted(prefix))")
   }
 
-  /// Tells a person that the trailing `*` of a name was taken literally.
+  /// Tells a person that the wildcards in a name were taken literally, if they would have matched keys.
   func hintAtWildcard(in name: Data) async {
     await ifHintsAreShown {
       if let found = await wildcardHint(for: name) { inform(found.textWithRemedy, run: found.commands) }

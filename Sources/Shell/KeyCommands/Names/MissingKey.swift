@@ -10,7 +10,7 @@ import ShellOutput
 struct KeyHint {
   var text: String
   var advice = ScopeAdvice()
-  /// The hint as part of the error message, which `assert --fails-with` can match and which must not change.
+  /// The hint's wording in the stable error message. It must not change, because `assert --fails-with` can match it.
   fileprivate var matchableText: String
 
   var commands: [SuggestedCommand] { advice.commands }
@@ -18,7 +18,7 @@ struct KeyHint {
 }
 
 extension Invocation {
-  /// The error for a key that doesn't exist. On a terminal, it names the key as typed, and a similar one that exists.
+  /// The error for a key that doesn't exist. On a terminal, it names the key as typed, and a similar key that exists.
   /// Scripts get the text of etcdctl v2, which they may search for.
   ///
   /// - Parameters:
@@ -29,7 +29,7 @@ extension Invocation {
       return noMatch(for: words[index])
     }
     let forScript = V2Error.keyNotFound(key).error(at: revision, word: words.first)
-    // A hint costs further requests, so look for one only if a person reads it or an assertion may match it.
+    // A hint costs further requests, so look for a hint only if a person reads it or `assert --fails` may match it.
     guard personReadsResults || Command.isFailureExpected else { return forScript }
     let forPerson = await missingKeyWithHint(key, isDirectory: isDirectory)
     var error = personReadsResults ? forPerson : forScript
@@ -56,7 +56,7 @@ extension Invocation {
       error.commands = hint.commands
     } else if !isDirectory, let other = await similarlySpelledKey(for: key) {
       error.plainMessage? += "; did you mean \(quoted(other))?"
-    } else if isTypedAtPrompt, String(decoding: key, as: UTF8.self).contains(/\{[^{}]*,[^{}]*\}/) {
+    } else if isTypedAtPrompt, String(decoding: key, as: UTF8.self).contains(/\{[^{}]*,[^{}]*\}/) {  // {a,b}
       error.remedy = "etch does not expand braces, so write out each name"
     }
     return error
@@ -65,7 +65,8 @@ extension Invocation {
   /// A hint for a name that wasn't found because its wildcards were taken literally.
   func wildcardHint(for key: Data) async -> KeyHint? {
     guard filter.patterns.isEmpty else { return nil }
-    // Where patterns are expanded, a literal * was quoted on purpose, so don't suggest writing to the whole prefix.
+    // Suggest --prefix for a final *. Don't do so for a write in a session that expands patterns, because there a
+    // literal * was quoted on purpose.
     let offersPrefix = key.last == UInt8(ascii: "*") && !(session.expandsPatterns && command.effects.writes)
     if offersPrefix, let hint = await prefixHint(for: key) { return hint }
     return await quotingHint(for: key)
@@ -100,13 +101,13 @@ extension Invocation {
       matchableText: "\(fact): \(matchableLine(selecting: key.dropLast(), with: "--prefix"))")
   }
 
-  /// The command line for ``KeyHint/matchableText``. It lacks most flags, so it is not offered for pasting.
+  /// The command with `flag` and `name`, for ``KeyHint/matchableText``. It lacks most flags, so it is not for pasting.
   private func matchableLine(selecting name: Data, with flag: String) -> String {
     guard let index = scopeIndex else { return "get --prefix \(Quoting.argument(name))" }
     var words = words
     words[index].bytes = Array(name)
     var revision = flags.given(Revision.start)
-    if revision == nil, command.parameters[index].kind == .pastKey { revision = -1 }
+    if revision == nil, command.parameters[index].kind == .pastKey { revision = -1 }  // `diff` and `revert`.
     let revisionFlag = revision.map { " --rev \($0)" } ?? ""
     return "\(command.name) \(flag)\(revisionFlag) \(Quoting.arguments(words))"
   }
@@ -179,6 +180,7 @@ extension Invocation {
     } else {
       advice = await adviceToSelect(directory: name)
     }
+    // `matchableText` has its own commands: the same command with -r if that applies, or else `ls` and `get --prefix`.
     var lines = "ls \(Quoting.argument(name)), get --prefix \(Quoting.argument(directory))"
     if command.parameters.first?.kind == .key, command !== Command.get, scopeIndex != nil {
       lines = matchableLine(selecting: name, with: "-r")
@@ -190,7 +192,7 @@ extension Invocation {
 }
 
 extension Quoting {
-  /// Several words in a line to type, after the command and its flags.
+  /// Quotes the words as a command's arguments, after `--` if any of them could be taken for a flag.
   fileprivate static func arguments(_ words: [Word]) -> String {
     let dashes = words.contains { $0.bytes.first == UInt8(ascii: "-") } ? ["--"] : []
     return (dashes + words.map { quoted($0.bytes) }).joined(separator: " ")

@@ -5,7 +5,7 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 
-/// How to apply a command to many keys, for a user whose line has named only one.
+/// Advice on applying a command to many keys with a scope flag (`--prefix` or `-r`), if its line names only one key.
 struct ScopeAdvice {
   /// Advice in words; nil if `commands` is the complete correction.
   var remedy: String?
@@ -34,7 +34,7 @@ extension Invocation {
       return ScopeAdvice(commands: [suggestion("get --prefix", keys: [prefix])])
     }
     let flag = isDirectory ? "-r" : "--prefix"
-    // Suggest `log` instead of guessing `--rev -1`, because the last revision may have changed an unrelated key.
+    // The command needs --rev. Suggest `log` rather than `--rev -1`, as the last revision may concern an unrelated key.
     if lacksRevision {
       return ScopeAdvice(
         remedy: "choose a revision from the history, and then use \(flag) and --rev",
@@ -64,6 +64,7 @@ extension Invocation {
   /// The directory's new name in `cp` or `mv`, such as /web/app for `mv /app /web/`; nil to keep the typed name.
   private func destination(of directory: Data) async -> Data? {
     let slash = DirectoryPath.separator
+    // The destination must end in a slash, and its last segment must not already be the directory's name.
     guard command.parameters.last?.use == .receives, let destination = words.last?.data, destination.last == slash,
       let name = directory.split(separator: slash).last, name != destination.split(separator: slash).last
     else { return nil }

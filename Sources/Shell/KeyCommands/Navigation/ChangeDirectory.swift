@@ -17,7 +17,7 @@ extension Command {
   ) { invocation in
     let session = invocation.session
     guard let word = invocation.words.first else { return session.changeDirectory(to: []) }
-    // To recognize `cd -`, resolve "-" against the current directory, as has already been done with the argument.
+    // The argument has already been resolved against the current directory, so resolve "-" too to recognize `cd -`.
     if word.origin == .bare, word.bytes == invocation.viewpoint.directory([UInt8(ascii: "-")]) {
       return session.changeDirectory(to: session.previousDirectory)
     }

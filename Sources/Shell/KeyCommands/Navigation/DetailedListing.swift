@@ -5,15 +5,15 @@ import ShellCore
 import ShellLanguage
 import ShellOutput
 
-/// The entries of a listing with their sizes, revisions and leases. A value is read and previewed only when its row is
-/// needed.
+/// The table of `ls -l`: each entry's size, revision and lease, and at the prompt a short preview of its value. A value
+/// is read and previewed only when its row is needed.
 struct DetailedListing {
-  typealias Name = (key: Data, isKey: Bool)
+  typealias Name = (key: Data, isKey: Bool)  // `isKey` is false for a name that is only a directory.
 
   private struct Entry {
     let key: Data
     let details: [Records.Field]
-    let rank: Int64
+    let rank: Int64  // The sort key; see `ListingOrder`.
     let isDirectory: Bool
     let lease: Int64
     var preview: () -> Records.Field = { .nothing }
@@ -23,7 +23,7 @@ struct DetailedListing {
   static let rowsPerTable = 500
 
   private let invocation: Invocation
-  private let heading: String
+  private let heading: String  // The heading of the column of names.
   /// The number of keys in each directory, if it is known.
   private let keyCounts: KeyMap<Int>
   private let showsValues: Bool
@@ -31,7 +31,7 @@ struct DetailedListing {
   private var unread: ArraySlice<Name>
   private var entries: [Entry] = []
   private var batch = ValueBatch()  // Adapts the number of keys per read to the sizes of their values.
-  /// The bytes of values that may still be kept for later previews.
+  /// How many more bytes of values may be kept in memory until their previews are rendered.
   private var roomForValues = 32 << 20
 
   init(of names: [Name], keyCounts: KeyMap<Int>, heading: String, isLong: Bool, by invocation: Invocation) {
@@ -141,7 +141,8 @@ struct DetailedListing {
       columns[heading] = .key(in: Quoting.name(directory))
     }
     let remedy = entries.contains { $0.lease != 0 } ? "use `get` or `lease of KEY`" : nil
-    // Replace the default advice for a truncated table, because the output format that it suggests has no values.
+    // The default advice for a truncated table suggests an output format that has no values. So if values are shown,
+    // replace that advice.
     return table.laidOut(showsValues ? TableLayout(columns, remedy: remedy) : TableLayout(columns))
   }
 }

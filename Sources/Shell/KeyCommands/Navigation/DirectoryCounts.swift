@@ -9,7 +9,7 @@ struct DirectoryCounts {
   private static let timeout = Duration.milliseconds(200)
 
   private var known: KeyMap<Int> = [:]
-  /// The count requests for directories whose keys the listing has skipped.
+  /// The requests that count the keys of the directories that the listing has skipped over.
   private var requests: [RangeRequest] = []
 
   mutating func set(_ count: Int, for directory: Data) { known[directory] = count }

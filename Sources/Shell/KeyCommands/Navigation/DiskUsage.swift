@@ -29,7 +29,7 @@ extension Command {
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
     var table = UsageTable(invocation: invocation, hasSizes: options.measuresSizes)
-    var total = EntryUsage(name: invocation.isPattern(at: 0) ? Data() : prefix)
+    var total = EntryUsage(name: invocation.isPattern(at: 0) ? Data() : prefix)  // An empty name prints as "total".
     let beginsWithTotal = !options.measuresSizes && invocation.showsExtrasInTable
     // Entries arrive in the order of their names, so any other order has to wait for the last one.
     let holdsEntries = options.order != .name
@@ -108,7 +108,7 @@ extension Etcd {
   }
 }
 
-/// Collects a table for a person. A program gets each entry immediately, with plain numbers.
+/// Prints the entries of `du`: as tables for a person, and otherwise each line at once, with plain numbers.
 private struct UsageTable {
   let invocation: Invocation
   let hasSizes: Bool
@@ -116,7 +116,7 @@ private struct UsageTable {
   /// The number of keys to print above the first table, if that table is long.
   var leadingTotal: Int?
 
-  /// Up to this many rows, the total in the last row is in view even in a small window.
+  /// A table of up to this many rows needs no `leadingTotal`, as its last row is in view even in a small window.
   private static let shortRowCount = 10
   private static let layout = TableLayout(["size": .number, "keys": .number], remedy: "add -w json")
 
@@ -127,7 +127,7 @@ private struct UsageTable {
     invocation.reportRow(["key": .key(entry.name), "keys": .count(entry.count), "bytes": size]) {
       if invocation.personReadsResults {
         let name: Records.Field = entry.name.isEmpty ? .text("total") : .key(invocation.displayedKey(entry.name))
-        if records.rows.count == DetailedListing.rowsPerTable, invocation.format == .simple {
+        if records.rows.count == DetailedListing.rowsPerTable, invocation.format == .simple {  // Starts a new table.
           try? flush()
           records.rows = []
         }

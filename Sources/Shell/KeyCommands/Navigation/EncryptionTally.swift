@@ -17,7 +17,7 @@ struct EncryptionTally {
     if let encrypted = EncryptedValue(kv.value) {
       counts[encrypted.description, default: 0] += 1
     } else if KubernetesObject.hasObjectPrefix(kv.value),
-      kv.key.withUnsafeBytes({ $0.contains(text: Self.secretsName) }),
+      kv.key.withUnsafeBytes({ $0.contains(text: Self.secretsName) }),  // A fast test before `firstRange`.
       let segment = kv.key.firstRange(of: Self.secretsName),
       KubernetesObject(kv.value)?.kind == "Secret"
     {

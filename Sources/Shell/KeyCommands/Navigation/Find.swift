@@ -47,7 +47,7 @@ extension Command {
     try await search.run(by: invocation) { name, isDirectory in
       if isDirectory, !search.findsDirectories { directories.add(name) } else { listing.add(name, isKey: !isDirectory) }
     }
-    // A program that reads the names might delete the keys, so it gets only exact matches.
+    // Fall back to partial matches only for a person, because a program that reads the names might delete the keys.
     if listing.isEmpty, directories.count == 0, invocation.personTypesAndReads {
       try await search.partial.run(by: invocation) { name, isDirectory in
         if listing.isEmpty {
@@ -61,16 +61,17 @@ extension Command {
     if listing.isEmpty, directories.count == 0 {
       invocation.hintAtEmptyResult("no names match \(Quoting.shown(text))", under: prefix)
     }
-    let sampledNames = directories.first
+    // Mention the matching directories to a person, and to a script only if no key was listed.
+    let sampledNames = directories.first  // The first few.
     guard let first = sampledNames.first, listing.isEmpty || invocation.personReadsMessages else { return }
     let also = listing.isEmpty ? "" : "also "
     if directories.count == 1 {
       return invocation.inform(
         "1 directory \(also)matches: \(directories.listed)", run: [invocation.suggestion("ls -r", keys: [first])])
     }
-    let listAll = invocation.correctedLines(replacing: [0: Data(text + [DirectoryPath.separator])])
+    let listAllDirectories = invocation.correctedLines(replacing: [0: Data(text + [DirectoryPath.separator])])
     invocation.inform(
       "\(directories.count) directories \(also)match: \(directories.listed)",
-      run: directories.count > sampledNames.count ? listAll : [])
+      run: directories.count > sampledNames.count ? listAllDirectories : [])
   }
 }

@@ -24,7 +24,7 @@ extension Command {
     let filter = invocation.filter
     var listing = Listing(["key"], by: invocation)
     var exclusions = filter
-    exclusions.patterns = []  // Patterns are matched in the loop instead, where * also matches slashes.
+    exclusions.patterns = []  // The scan only excludes. The loop matches the patterns, so that * can match slashes.
     var pages = invocation.scan(
       KeyRange(prefix: isPattern ? pattern.head : text), exclusions, keysOnly: true)
     while let page = try await pages.next() {

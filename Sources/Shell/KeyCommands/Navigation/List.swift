@@ -70,7 +70,7 @@ extension Command {
       var lister = DirectoryLister(below: prefix, on: invocation.listingClient, at: invocation.viewpoint.revision)
       while let entry = try await lister.next() {
         isEmpty = false
-        // Scripts don't get a key named like the directory itself, because a recursive script would loop on it.
+        // Don't list a key named like the directory itself for a script, because a recursive script would loop on it.
         if entry.name == prefix, !invocation.personReadsResults {
           invocation.inform(
             "there is also a key with the same name as the directory",
@@ -81,12 +81,12 @@ extension Command {
         }
       }
     }
-    if isEmpty, !directory.isEmpty { listing.add(try await invocation.requireKey(directory).key) }
+    if isEmpty, !directory.isEmpty { listing.add(try await invocation.requireKey(directory).key) }  // It may be a key.
   }
 }
 
 extension Invocation {
-  /// Reports a key or directory as one of many, quoted for a person to paste back.
+  /// Prints one row of a listing with a key or directory. For a person, the name is quoted so that it can be pasted.
   func reportRow(key: Data, isKey: Bool = false) {
     reportRow(["key": .key(key)]) { console.writeLine(shownKey(key, isKey: isKey)) }
   }

@@ -9,16 +9,16 @@ struct Listing {
   private let isLong: Bool
   private let order: ListingOrder?
   private var records: Records
-  /// The positions of the records that name only a directory.
+  /// The positions in `records` of the names that are directories and not also keys.
   private var directories: Set<Int> = []
   private(set) var isEmpty = true
-  /// Nil unless the listing shows these counts.
+  /// The number of keys in each directory; nil unless the listing shows these counts.
   var directoryCounts: DirectoryCounts?
 
   /// - Parameters:
   ///   - names: the fields of a record.
   ///   - isLong: adds each key's size, revision and lease. The records must then have only one field, the key.
-  ///   - hasLinesInYAML: true if `-w yaml` applies to the values that are read, so results are still plain lines.
+  ///   - hasLinesInYAML: true to print plain lines even with `-w yaml`, which `grep` applies to the searched values.
   init(_ names: [String], by invocation: Invocation, isLong: Bool = false, hasLinesInYAML: Bool = false) {
     self.invocation = invocation
     self.isLong = isLong
@@ -34,6 +34,7 @@ struct Listing {
     add([.key(name)]) { $0.reportRow(key: $0.displayedKey(name), isKey: isKey) }
   }
 
+  /// Adds a result: calls `printLine` if lines are printed right away, and otherwise keeps `record` for ``end()``.
   mutating func add(_ record: [Records.Field], _ printLine: (Invocation) -> Void) {
     isEmpty = false
     if hasLines, order == nil { printLine(invocation) } else { records.rows.append(record) }

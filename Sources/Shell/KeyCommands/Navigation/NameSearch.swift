@@ -25,8 +25,8 @@ struct NameSearch {
     let text = folded(Data(text))
     let pattern = KeyPattern(Array(text))
     let directoryPattern = KeyPattern(Array(DirectoryPath.prefix(of: text)))
-    var previous = prefix
-    // A pattern with a literal beginning may narrow the range to scan.
+    var previous = prefix  // The previous key, whose directories have already been visited.
+    // Scan only the keys that begin with `pattern.head`, its text before any wildcard, if they lie within the prefix.
     let isNarrower = !ignoresCase && pattern.head.starts(with: prefix)
     var pages = invocation.scan(KeyRange(prefix: isNarrower ? pattern.head : prefix), keysOnly: true)
     while let page = try await pages.next() {

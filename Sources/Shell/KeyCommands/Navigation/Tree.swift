@@ -17,7 +17,7 @@ extension Command {
   ) { invocation in
     let directory = invocation.directory(at: 0)
     let prefix = invocation.prefix(at: 0)
-    let root = prefix.lastIndex(of: DirectoryPath.separator).map { prefix[...$0] } ?? Data()
+    let root = prefix.lastIndex(of: DirectoryPath.separator).map { prefix[...$0] } ?? Data()  // Up to the last slash.
     let depth = try invocation.count(depth)  // 0 means no limit.
     var outline = KeyOutline(below: root)
     var isEmpty = true
@@ -31,6 +31,7 @@ extension Command {
         }
       }
     }
+    // With a depth limit, skip over the deeper keys, unless a pattern or --exclude needs to see every key.
     if depth > 0, invocation.filter.isEmpty {
       try await invocation.listingClient.eachEntry(below: prefix, at: invocation.viewpoint.revision, depth: depth, show)
     } else {

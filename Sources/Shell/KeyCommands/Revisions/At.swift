@@ -30,7 +30,7 @@ extension Command {
     let revision = try await invocation.revision(typed, at: word)
     if revision != 0 {
       do throws(EtcdError) {
-        // Throws if the revision doesn't exist yet, or has been compacted.
+        // Read an arbitrary key, which throws if the revision doesn't exist yet or has been compacted.
         _ = try await etcd.range(
           .with {
             $0.key = Data([0])

@@ -5,10 +5,8 @@ import Keyspace
 import ShellLanguage
 
 extension Comparer {
-  /// Compares the keys under two prefixes by the rest of their names. The new keys are renamed to the old prefix for
-  /// the comparison, and get their real names back for the output.
-  ///
-  /// - Returns: true if there are differences.
+  /// Compares the keys under two prefixes by the rest of their names, and returns true if they differ. The new keys are
+  /// renamed to the old prefix for the comparison, and get their real names back for the output.
   func showDifferences(betweenPrefixes old: Side, _ new: Side, keysOnly: Bool) async throws -> Bool {
     let now = try await invocation.etcd.currentRevision()
     let revisions = (old: old.revision == 0 ? now : old.revision, new: new.revision == 0 ? now : new.revision)
@@ -39,7 +37,7 @@ extension Comparer {
   }
 }
 
-/// The keys of a scan under other names, which must sort in the same order.
+/// The keys of a scan under other names. `rename` must preserve the order of the keys.
 private struct RenamedKeys: KeyPages {
   var scan: KeyScan
   let rename: (Data) -> Data

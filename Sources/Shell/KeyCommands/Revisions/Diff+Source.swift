@@ -5,10 +5,9 @@ import ShellFlags
 import ShellLanguage
 
 extension Comparer {
-  /// Runs `diff --with`, which shows what an import would change. With a key argument and without `--prune`, the sides
-  /// are swapped, to show how the stored keys have changed since the source (typically a backup) was saved.
-  ///
-  /// - Returns: true if there are differences.
+  /// Runs `diff --with`, and returns true if there are differences. It shows what an import would change. With a key
+  /// argument and without `--prune`, the sides are swapped, to show how the stored keys have changed since the source
+  /// (typically a backup) was saved.
   func showDifferences(from source: Word, isPrefix: Bool, keysOnly: Bool) async throws -> Bool {
     guard invocation.words.count <= 1 else {
       throw ShellError.badArguments(

@@ -73,7 +73,7 @@ extension Command {
     }
   }
 
-  /// - Returns: true if there are differences.
+  /// Shows the differences, and returns true if there are any.
   private static func showDifferences(_ options: DiffOptions, _ invocation: Invocation) async throws -> Bool {
     if let path = options.source {
       return try await Comparer(invocation: invocation).showDifferences(
@@ -178,7 +178,7 @@ struct Comparer {
 
   typealias Side = (key: Data, revision: Int64)
 
-  /// Says if one of two prefixes has no keys, which makes all keys of the other look like differences.
+  /// Tells the user if exactly one of two prefixes is empty, which makes all keys of the other look like differences.
   func reportIfOnePrefixIsEmpty(_ old: Side, _ new: Side) async throws {
     let responses = try await invocation.etcd.ranges(
       [old, new].map { side in RangeRequest(KeyRange(prefix: side.key), at: side.revision) { $0.countOnly = true } })
@@ -186,7 +186,7 @@ struct Comparer {
     try explainMissing(responses[0].count == 0 ? old.key : new.key, as: "there are no keys under")
   }
 
-  /// Reports a side that doesn't exist. If a local file has that name, suggests `--with`.
+  /// Tells the user that a side doesn't exist. At the prompt, fails and suggests `--with` if it names a local file.
   func explainMissing(_ name: Data, as problem: String) throws(ShellError) {
     let text = "\(problem) \(Quoting.name(name))"
     let directory = invocation.viewpoint.directory
@@ -211,7 +211,7 @@ struct Comparer {
       } else {
         if sides.isEmpty { sides.append((key, invocation.viewpoint.revision)) }
         let (other, revision) = try await invocation.keyAtRevision(word, of: invocation.command.parameters[1])
-        if other.isEmpty, revision != nil {
+        if other.isEmpty, revision != nil {  // A word such as `@3`.
           try invocation.refuseIfTyped(
             .badArguments(
               "\(word.shown) has no key before its revision", remedy: "write the revision without the @",
@@ -221,7 +221,7 @@ struct Comparer {
         sides.append((otherKey, revision ?? invocation.viewpoint.revision))
       }
     }
-    if sides.isEmpty, !isPrefix {
+    if sides.isEmpty, !isPrefix {  // `diff KEY` compares the previous value with the current value.
       let now =
         invocation.viewpoint.revision == 0 ? try await invocation.etcd.currentRevision() : invocation.viewpoint.revision
       sides = [(key, try await invocation.revisionOfPreviousValue(of: key, at: now)), (key, now)]

@@ -34,7 +34,7 @@ extension Command {
     if invocation.isTypedAtPrompt { invocation.session.recordRevision(try await invocation.etcd.currentRevision()) }
     let printer = await HistoryPrinter(invocation, of: range)
     var recentEntries: [(entry: KeyHistory.Entry, old: KeyValue?)] = []
-    var latestPairs: KeyMap<KeyValue> = [:]
+    var latestPairs: KeyMap<KeyValue> = [:]  // Each key's state so far, which is the old side of its next change.
     let showsDiffs = invocation.showsDiffs
     let filter = invocation.filter
     let extent = try await history.read { entry in
@@ -49,10 +49,10 @@ extension Command {
       hasEntriesToShow = true
       guard limit > 0 else { return try await printer.show(entry, after: old) }
       recentEntries.append((entry, old))
-      // Only the last `limit` entries are needed. Older ones are dropped in bulk, which is cheaper.
+      // Only the last `limit` entries are needed. Drop older entries in bulk, at twice the limit, which is cheaper.
       if recentEntries.count - limit > limit { recentEntries.removeFirst(limit) }
     }
-    if isHistoryEmpty { try await invocation.retryAfterMiss() }
+    if isHistoryEmpty { try await invocation.retryAfterMiss() }  // Reruns the command if the name needs correcting.
     for (entry, old) in recentEntries.suffix(limit) { try await printer.show(entry, after: old) }
     if extent.compacted != 0 {
       let advice = invocation.session.replayAdvice == nil ? "" : "; see `help replay`"
@@ -74,7 +74,7 @@ extension Command {
 private struct HistoryPrinter {
   private let invocation: Invocation
   private let writerOfRevision: (Int64) -> String?
-  /// The sources of revision times: first the session's own samples, then Kubernetes' timestamps.
+  /// Sources for the time of a revision, tried in order: the session's own records, then Kubernetes' timestamps.
   private var times: [RevisionTimes] = []
 
   init(_ invocation: Invocation, of range: KeyRange) async {

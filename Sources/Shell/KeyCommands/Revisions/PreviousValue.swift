@@ -5,9 +5,8 @@ import ShellCore
 import ShellLanguage
 
 extension Invocation {
-  /// The revision that wrote a key's previous value or, if that is compacted, the last revision with that value.
-  ///
-  /// - Parameter now: the revision of the present state.
+  /// The revision that wrote the value that a key had before its state at revision `now`. If that revision is
+  /// compacted, returns the last revision at which the key still had that value.
   func revisionOfPreviousValue(of key: Data, at now: Int64) async throws -> Int64 {
     let last = try await lastRevisionOfPreviousValue(of: key, at: now)
     guard let previous = try await etcd.readablePair(key, at: last) else {

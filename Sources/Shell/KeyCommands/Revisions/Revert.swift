@@ -35,7 +35,7 @@ extension Command {
     let isPrefix = invocation.selectsMany
     if requestedRevision == 0 || (requestedRevision == nil && isPrefix) { throw invocation.missingRevision() }
     let now = try await invocation.etcd.currentRevision()
-    // Check once before looking up the revision, because the lookup could fail with a less helpful error.
+    // This check is repeated below. Run it early too, as looking up the revision could fail with a less helpful error.
     if requestedRevision == nil { try await invocation.refuseIfBothKeyAndDirectory() }
     let revision =
       if let requestedRevision { requestedRevision } else { try await invocation.revisionToRecover(key, at: now) }
@@ -43,7 +43,7 @@ extension Command {
     let plan = Plan(invocation: invocation, needsConfirmation: isPrefix) {
       Differences(invocation).show($0, between: (now, revision))
     }
-    let changes = ChangeSet { take in
+    let changes = ChangeSet { take in  // Passes each step, a conditional write of one key, to `take`.
       var comparison = KeyChanges(
         try invocation.keyRange(), invocation.filter, on: invocation.etcd, from: now, to: revision)
       var leases = LeaseCache(etcd: invocation.etcd)
@@ -91,7 +91,7 @@ extension Invocation {
       run: [suggestion(log, keys: [isPattern(at: 0) ? prefix(at: 0) : words[0].data])], at: words[0])
   }
 
-  /// The revision of the previous value, or of an earlier one if that value has Kubernetes' deletion mark.
+  /// The revision of the previous value or, if Kubernetes had marked that value for deletion, the last unmarked value.
   fileprivate func revisionToRecover(_ key: Data, at now: Int64) async throws -> Int64 {
     let revision = try await revisionOfPreviousValue(of: key, at: now)
     guard let kv = try await etcd.readablePair(key, at: revision), var deletion = PendingDeletion(kv) else {
@@ -105,17 +105,17 @@ extension Invocation {
 }
 
 extension Plan {
-  /// Shows the change, and confirms it if another client wrote the current value, which may have been a correction.
+  /// Shows and writes the change. Asks first if another client wrote the current value, which may have been a fix.
   fileprivate func revertOneKey(_ changes: ChangeSet, as action: String) async throws -> Outcome {
     var surveyedChange: KeyChange?
-    let survey = try await survey(changes) { surveyedChange = $0.changes.first }
+    let survey = try await survey(changes) { surveyedChange = $0.changes.first }  // Writes nothing yet.
     guard let change = surveyedChange else { return try await write(survey.changes, as: action) }
     let lines = invocation.maskedLines(of: change)
     let journal = invocation.session.withWriteLog { $0.journal }
     if let old = change.old, !journal.hasWritten(old) {
       let text = "another client wrote the current value (revision \(old.modRevision)); \(survey.summary.text)?"
       try await invocation.confirm(Question(text, facts: lines))
-    } else if Question.askInView != nil {  // A full-screen view always asks, as a key is easily pressed by accident.
+    } else if Question.askInView != nil {  // A full-screen view always asks, as a keystroke may be accidental.
       try await invocation.confirm(Question("restore this value?", facts: lines))
     } else if invocation.personReadsResults, invocation.format == .simple {
       lines.forEach(invocation.tell)

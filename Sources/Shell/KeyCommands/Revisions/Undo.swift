@@ -38,7 +38,7 @@ extension Command {
         cause: cause, remedy: log.hasForgottenWrites ? nil : "use `revert KEY` to restore a key's previous value")
     }
     var retryAsPartial: [SuggestedCommand] { invocation.correctedLines(adding: [isPartial.flag]) }
-    if let obstacle = write.obstacle, !invocation[isPartial] {
+    if let obstacle = write.obstacle, !invocation[isPartial] {  // Something prevents a complete undo.
       let remedy =
         write.commits.isEmpty
         ? "add --partial to leave this command's changes in place, so that the next `undo` applies to the command before it"
@@ -65,7 +65,7 @@ extension Command {
             "add --partial to leave its changes in place, so that the next `undo` applies to the command before it",
           run: retryAsPartial)
       }
-      if !invocation[DryRun.flag] { invocation.session.forget(undone: write) }
+      if !invocation[DryRun.flag] { invocation.session.forget(undone: write) }  // The next undo goes further back.
       invocation.inform("skipped, because \(cause)")
     } catch let error as EtcdError where error.is(.compacted) {
       throw ShellError(
@@ -86,7 +86,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
     invocation.session.forgetHistory()
     throw ShellError("`\(write.title)` cannot be undone", cause: change.text)
   }
-  let changes = ChangeSet { take in
+  let changes = ChangeSet { take in  // Passes each step of the reversal to `take`.
     do {
       try await reversal.changes.walk { step in
         try await invocation.warnOfDeletionMarks(in: step, from: invocation.etcd)
@@ -101,7 +101,7 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
     invocation.console.writeErrorLine("skipping `\(command)`, which changed no keys and cannot be undone")
   }
   if plan.isDryRun { return try await plan.showDryRun(of: changes) }
-  // Survey the changes even if no question is asked, so that every key is checked before the first is written.
+  // Walk all changes without writing, even if no question is asked, to check every key before the first is written.
   var firstChanges: [KeyChange] = []
   let survey = try await plan.survey(changes) {
     if firstChanges.count < ChangeSet.Sample.size { firstChanges += $0.changes }

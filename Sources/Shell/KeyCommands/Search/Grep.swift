@@ -44,7 +44,7 @@ extension Command {
     invocation.informOfAmbiguousDashW()
     var printer = GrepPrinter(options, invocation)
     var tally = GrepTally()
-    // Stop -q at the first match. With --exclude, read on, or an exclusion of later keys would be reported as unused.
+    // Stop -q at the first match, but not with --exclude: an exclusion of later keys would then be reported as unused.
     let stopsAtMatch = options.form == .nothing && !invocation.isGiven(Scope.exclusions)
 
     var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
@@ -54,7 +54,7 @@ extension Command {
     while !page.isEmpty {
       for (kv, result) in zip(page, try await search.results(for: page.map(\.value))) {
         tally.add(result, of: kv.key)
-        // Pass the whole pair, because a secret can't be recognised from a fragment such as -o prints.
+        // Track secrets by the whole pair, because a secret can't be recognised from a fragment such as -o prints.
         if options.form == .lines, !result.lines.isEmpty { invocation.willPrint([kv]) }
         if !result.isUnsearchable { printer.add(result.lines, of: kv.key) }
       }
@@ -87,7 +87,7 @@ private struct GrepTally {
 }
 
 extension ValueSearch {
-  /// Chooses the form to search: a person gets what `get` shows, and a script the stored text where possible.
+  /// Chooses the form of the values to search: for a person what `get` shows, for a script the stored text if possible.
   fileprivate mutating func chooseTexts(for invocation: Invocation, printing form: GrepOptions.Form) {
     decodes = !invocation.isHex && (invocation.format == .yaml || invocation.session.settings.decodesValues)
     if form == .keys {
@@ -95,7 +95,7 @@ extension ValueSearch {
     } else if invocation.format != .yaml, !invocation.personReadsMessages {
       objectLines = .storedIfText
     }
-    // -q (`.nothing`) is excluded here, because its exit status in a script must not depend on a terminal.
+    // Let a person search JSON as `get` indents it. Exclude -q, whose status in a script must not depend on a terminal.
     if invocation.personReadsResults, invocation.format == .simple, form != .nothing {
       layoutUse = form == .lines ? .alsoForDisplay : .onRequest
     } else if invocation.isTypedAtPrompt {
@@ -109,14 +109,15 @@ extension Invocation {
   fileprivate func namedKey(hasChildren: Bool) async throws -> KeyValue? {
     guard words.count == 2, !isPattern(at: 1), words[1].data != prefix(at: 1) else { return nil }
     let isDirectory = hasChildren || self[Scope.directory]
-    // A script gets only the directory's contents, since it may delete the results. `.` and `..` never mean a key.
+    // If the name is a directory, skip the key in a script, which may delete the results, and for `.` and `..`.
     let isCurrentDirectoryOrAncestor = viewpoint.directory.starts(with: prefix(at: 1))
     if isDirectory, !isTypedAtPrompt || isCurrentDirectoryOrAncestor { return nil }
     do throws(EtcdError) {
       let kv = try await etcd.pair(words[1].data, at: viewpoint.revision).kv
       return kv.flatMap { filter.contains($0.key) ? $0 : nil }
     } catch {
-      // Skip the key if it is unreadable, because a permission for the directory /app/ doesn't include the key /app.
+      // Skip an unreadable key, because a permission for /app/ doesn't include the key /app. Only a script that can't
+      // have meant a directory gets the error.
       guard error.code == .permissionDenied, isDirectory || personReadsMessages else { throw error }
       return nil
     }
@@ -124,6 +125,7 @@ extension Invocation {
 
   /// Points out that in `grep -w json /config`, -w selects the output format. In GNU grep, it matches whole words.
   fileprivate func informOfAmbiguousDashW() {
+    // The only argument must be the pattern but look like a key, and must follow `-w FORMAT` in two words.
     guard session.console.isErrorTerminal, words.count == 1, words[0].bytes.first == DirectoryPath.separator,
       !isGiven(GrepFlags.pattern), let format = word(of: GlobalFlags.format), !format.looksLikeFlag,
       (format.line, format.column) <= (words[0].line, words[0].column)

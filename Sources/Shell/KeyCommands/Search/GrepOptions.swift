@@ -21,7 +21,7 @@ struct GrepOptions: CommandOptions {
     if isFixed, arguments[GrepFlags.extended] {
       throw ShellError.badArguments("-E and -F cannot be combined", at: arguments.word(of: GrepFlags.fixed))
     }
-    let maxCount = arguments.isGiven(GrepFlags.maxCount) ? Int(arguments[GrepFlags.maxCount]) : -1
+    let maxCount = arguments.isGiven(GrepFlags.maxCount) ? Int(arguments[GrepFlags.maxCount]) : -1  // -1: no limit.
     form = Self.form(in: arguments, selectsNoLine: maxCount == 0)
     patterns = Self.patterns(in: arguments)
     showsKeys = !arguments[GrepFlags.withoutKey]
@@ -48,7 +48,7 @@ struct GrepOptions: CommandOptions {
     return tokens.indices.dropFirst().contains { index in
       guard spaces.contains(tokens[index]), [":", "^"].contains(tokens[index - 1]) else { return false }
       let rest = tokens[(index + 1)...].prefix(2).joined()
-      let isOptional = ["*", "?", "{0", "{,"].contains(where: rest.hasPrefix)
+      let isOptional = ["*", "?", "{0", "{,"].contains(where: rest.hasPrefix)  // The space may be absent.
       return !isOptional
     }
   }
@@ -68,7 +68,7 @@ struct GrepOptions: CommandOptions {
     // There is always a first argument, because the parser puts the value of -e there. Errors point to its position.
     let first = arguments.words[0]
     var texts = arguments.isGiven(GrepFlags.pattern) ? arguments.flags.all(GrepFlags.pattern) : [first.bytes]
-    // Each line is a pattern, as in `grep -F "$(cat names)"`.
+    // With -F, each line is a separate pattern, as in `grep -F "$(cat names)"`.
     if arguments[GrepFlags.fixed] {
       let lines = texts.flatMap { $0.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) }
       texts = lines.map(Array.init)
@@ -76,11 +76,11 @@ struct GrepOptions: CommandOptions {
     return texts.map { $0 == first.bytes ? first : Word($0, line: first.line, column: first.column) }
   }
 
-  /// The line selection that the flags ask for; nil for a plain search.
+  /// The rules for selecting lines; nil for a plain search, which has no context flag and none of `needingSingleText`.
   private static func selection(for form: Form, in arguments: some Arguments) throws -> LineSelection? {
     let hasContext = GrepFlags.context.contains { arguments.isGiven($0) }
     guard hasContext || GrepFlags.needingSingleText.contains(where: { arguments[$0] }) else { return nil }
-    func lineCount(_ flag: TypedFlag<Int64>) throws -> Int {
+    func lineCount(_ flag: TypedFlag<Int64>) throws -> Int {  // -A and -B default to the value of -C.
       Int(try arguments.count(arguments.isGiven(flag) ? flag : GrepFlags.around))
     }
     let context = (before: try lineCount(GrepFlags.before), after: try lineCount(GrepFlags.after))
@@ -121,7 +121,7 @@ package enum GrepFlags {
   static let around = Flag.integer("context-lines", short: "C", "the same as both -A and -B")
 
   static let context = Flag.list(after, before, around)
-  /// The flags that need a single text per value, and so can't mix a Kubernetes object's YAML with its stored lines.
+  /// The flags that need one text per value. With them, only the YAML of a Kubernetes object is searched.
   fileprivate static let needingSingleText = [inverted, otherKeys, count, quiet, onlyMatching, lineNumber, withoutKey]
 
   // `Scope.directory` is -r. grep declares it so that `-r /app` isn't rewritten to /app/, skipping the key /app.

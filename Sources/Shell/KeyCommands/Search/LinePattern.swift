@@ -22,7 +22,7 @@ final class LinePattern {
   /// Every matching line contains one of these texts.
   let requiredTexts: [[UInt8]]
 
-  /// A line matches if any of the words does.
+  /// Compiles each word as a pattern. A line matches if any of the patterns does.
   ///
   /// - Parameter findsParts: true for `grep -o`, where it matters where a match ends.
   init(
@@ -49,7 +49,7 @@ final class LinePattern {
       } catch {
         throw Self.invalid(word, cause: "\(error)")
       }
-      // For -o with `.*?`, omit the branch to force backtracking, because the automaton finds only longest matches.
+      // The automaton finds only longest matches. So for -o with `.*?`, omit the branch, which forces backtracking.
       if findsParts, tokens.hasLazyQuantifier { continue }
       if let branch = try? RegexTree(tokens, ignoresCase: ignoresCase) { branches.append(branch) }
     }
@@ -57,7 +57,7 @@ final class LinePattern {
     if isWholeWord { tree = .sequence([.anchor(.notAfterWord), tree, .anchor(.notBeforeWord)]) }
     if branches.count == words.count, let automaton = try? RegexAutomaton(tree) {
       matcher = .automaton(automaton)
-      // Prefer texts that also occur in a Kubernetes object's protobuf: in `image:.*nginx`, `nginx` and not `image:`.
+      // Prefer texts that `StoredTraces` can find in a Kubernetes object's protobuf: in `image:.*nginx`, only `nginx`.
       requiredTexts = tree.requiredTexts { StoredTraces(ofAny: $0) != nil }
     } else {
       matcher = .backtracking(expressions)
@@ -100,7 +100,7 @@ final class LinePattern {
     }
   }
 
-  /// The parts of a line that `grep -o` prints: the leftmost longest match, and so on in the rest.
+  /// The parts of a line that `grep -o` prints: the leftmost longest match, then the same in the rest of the line.
   func matchingParts(of line: UnsafeRawBufferPointer) -> [Data] {
     let ranges = matchRanges(in: line).sorted {
       $0.lowerBound == $1.lowerBound ? $0.count > $1.count : $0.lowerBound < $1.lowerBound

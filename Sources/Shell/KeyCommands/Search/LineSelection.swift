@@ -2,7 +2,7 @@ import Essentials
 
 /// A line that `grep` prints, without its key.
 struct FoundLine {
-  enum Kind { case selected, context, groupStart }
+  enum Kind { case selected, context, groupStart }  // `groupStart` is not a line, but marks where `--` may be printed.
 
   var text = Data()
   var kind = Kind.selected
@@ -27,7 +27,7 @@ struct LineSelection {
       func show(_ index: Int, as kind: FoundLine.Kind) {
         if context != nil, found.isEmpty || index > firstUnshownIndex { found.append(FoundLine(kind: .groupStart)) }
         firstUnshownIndex = index + 1
-        // -o prints only from matching lines. With -v, those are the context lines.
+        // -o prints nothing for a line that doesn't match. With -v, the matching lines are the context lines.
         let matchingKind: FoundLine.Kind = isInverted ? .context : .selected
         if isOnlyMatching, kind != matchingKind { return }
         let parts = isOnlyMatching ? pattern.matchingParts(of: lines[index]) : [Data(lines[index])]

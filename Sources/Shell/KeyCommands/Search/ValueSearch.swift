@@ -33,12 +33,12 @@ struct ValueSearch {
     case any
   }
 
-  var decodes = true
+  var decodes = true  // False to search only the stored form.
   var layoutUse = LayoutUse.never
-  /// True if the pattern spells out a space that the layout adds, as one that was copied from `get` does.
+  /// True if the pattern contains a space that only the layout has, as a pattern copied from the output of `get` does.
   var asksForLayout = false
   var objectLines = ObjectLines.shown
-  /// If set, all lines of a value come from one text, which for an object is its YAML.
+  /// The rules of flags such as -v, -o and -A; nil for a plain search. If set, an object is searched only as YAML.
   var selection: LineSelection?
   /// The largest number of lines to select in one value.
   var maxCount = Int.max
@@ -76,9 +76,10 @@ struct ValueSearch {
     let mayBeObject = decodes && KubernetesObject.hasObjectPrefix(value)
     if mayBeObject, !isInverted, let objectPrefilter, !objectPrefilter.appear(in: value) { return Result() }
     var storedMatches = pattern.lines(in: value)
-    // Give up on an encrypted value, unless its plain-text header, which names the encryption key, is selected.
+    // Give up on an encrypted value, unless the pattern matches it as stored and -v is not given. That lets the user
+    // search its plain-text header, which names the encryption key.
     if storedMatches.isEmpty || isInverted, EncryptedValue(value) != nil { return Result(isUnsearchable: true) }
-    // Drop the empty lines of an object that isn't JSON: in protobuf, two newline bytes are a field's tag and length.
+    // Ignore empty lines in an object that isn't JSON: in protobuf, two newline bytes are a field's tag and length.
     if mayBeObject, value.first != UInt8(ascii: "{") { storedMatches.removeAll(where: \.isEmpty) }
     guard decodes, !isAnswered(by: storedMatches) else { return select(in: value, with: storedMatches, of: pattern) }
 
@@ -103,7 +104,7 @@ struct ValueSearch {
     return isInverted ? Result() : select(in: json, with: matches, of: pattern)
   }
 
-  /// The laid-out lines of long JSON that matches as it is stored; nil to print the stored line.
+  /// The matching laid-out lines of long JSON that also matches as it is stored; nil to print the stored line.
   private func resultForDisplay(of value: Data, matching pattern: LinePattern) -> Result? {
     // Keep the stored line for -v and -o, because the layout would change their results.
     let printsMatchingLines = !isInverted && selection?.isOnlyMatching != true
@@ -111,7 +112,7 @@ struct ValueSearch {
       let (json, matches) = layout(of: value, matching: pattern)
     else { return nil }
     let dependsOnAddedSpace = matches.contains { pattern.lines(in: $0.withoutLayout).isEmpty }
-    if dependsOnAddedSpace, !asksForLayout { return nil }
+    if dependsOnAddedSpace, !asksForLayout { return nil }  // Avoids showing matches that only the layout creates.
     return select(in: json, with: matches, of: pattern)
   }
 
@@ -153,7 +154,7 @@ struct ValueSearch {
       guard let original = unpairedOriginals.last, original.trimmed.elementsEqual(line.trimmed) else { return line }
       return unpairedOriginals.removeLast()
     }
-    // Stored lines are left over if the YAML has the file as one quoted line. The stored lines are more useful then.
+    // Originals are left over if the YAML has the file as one quoted line. Return the more useful stored lines then.
     return unpairedOriginals.isEmpty ? lines.reversed() : storedMatches
   }
 }
@@ -165,7 +166,7 @@ extension Data {
     return Data(line.replacing(#"": "#, with: #"":"#, maxReplacements: 1).utf8)
   }
 
-  /// False for a line with the tags and lengths of protobuf or CBOR.
+  /// True for UTF-8 text whose only control characters are tab and CR, unlike the tags and lengths of protobuf or CBOR.
   fileprivate var isText: Bool {
     withUnsafeBytes { bytes in
       !bytes.contains { $0 < 0x20 && $0 != UInt8(ascii: "\t") && $0 != UInt8(ascii: "\r") }

@@ -13,7 +13,7 @@ extension Command {
   private static let failsWith = Flag.textBeforeCommand(
     "fails-with", "expect the command that follows to fail with an error that contains this text")
 
-  /// True within `assert --fails`, which matches an error in all of its wordings.
+  /// True while `assert --fails` runs a command. An error must then carry all its wordings, as any may be matched.
   @TaskLocal static var isFailureExpected = false
 
   package static let assertion = Command(
@@ -40,9 +40,9 @@ extension Command {
       "assert --fails-with 'already exists' put /app/port 1 --if-absent",
     ], effects: .readsKeys, syntax: .comparisons
   ) { invocation in
-    // An atomic script or a dry run reads one fixed revision, so waiting would be pointless.
+    // Don't retry in an atomic script or a dry run, which read one fixed revision, so that waiting would be pointless.
     let limit = invocation.session.settings.writes.isHeldBack ? .zero : invocation[within]
-    if let inner = invocation.inner {
+    if let inner = invocation.inner {  // The command after --fails or --fails-with.
       return try await retrying(for: limit) { try await expectFailure(of: inner, invocation) }
     }
     if invocation.isGiven(fails) || invocation.isGiven(failsWith) {
@@ -88,6 +88,7 @@ extension Command {
     }
   }
 
+  /// Runs `inner`. Returns nil if it fails as expected, and otherwise the assertion's failure.
   private static func expectFailure(of inner: CommandTable.Parsed, _ invocation: Invocation) async throws -> ShellError?
   {
     let session = invocation.session
@@ -128,9 +129,7 @@ extension Command {
 }
 
 extension Invocation {
-  /// Finds the first comparison that doesn't hold, and describes its key.
-  ///
-  /// - Parameter revision: nil for the revision that the session is viewing.
+  /// Finds the first comparison that doesn't hold at `revision` (by default the session's), and describes its key.
   func firstUnmet(
     of comparisons: [Comparison], at revision: Int64? = nil
   ) async throws -> (index: Int, found: String)? {

@@ -27,7 +27,7 @@ struct ClusterComparison {
     self.property = property
   }
 
-  /// What was found instead; nil if the comparison holds.
+  /// Describes the actual value, such as "cluster(revision) is 2"; nil if the comparison holds.
   func contradiction(for invocation: Invocation) async throws(EtcdError) -> String? {
     let actual: String
     var reason = ""

@@ -15,7 +15,7 @@ import ShellOutput
 /// `mod(/app/port) > 3`.
 package struct Comparison {
   private(set) var compare: Compare
-  /// True for `number(KEY)`, which only `assert` has: etcd compares values as bytes.
+  /// True for `number(KEY)`. Only `assert` supports it, because etcd itself compares values as bytes.
   private var isNumeric = false
 
   package static let targets = ["version", "create", "mod", "value", "lease"]
@@ -33,7 +33,7 @@ package struct Comparison {
     let isNumeric = takesNumbers && words.first?.bytes.starts(with: "number(".utf8) == true
     self.init(try Self.parse(words, target: isNumeric ? "value" : nil), from: invocation.viewpoint)
     self.isNumeric = isNumeric
-    if compare.target == .value {
+    if compare.target == .value {  // A key that is compared with a secret variable is treated as secret too.
       let value = compare.value
       let variables = words.flatMap { VariableUses(in: $0).variables(in: value) }
       invocation.traceComparison(of: compare.key, with: value, from: variables)
@@ -86,7 +86,7 @@ package struct Comparison {
     return "\(subject) \(signs[compare.result] ?? "=") \(value)"
   }
 
-  /// The error for a comparison that doesn't hold. `assert --fails-with` also matches its unmasked message.
+  /// The error for a comparison that doesn't hold. `assert --fails-with` can also match it with secrets unmasked.
   func failure(_ head: String, cause: String, under policy: SecretPolicy, at word: Word? = nil) -> ShellError {
     var error = ShellError(
       "\(head): \(text(under: policy))", cause: cause, status: ExitStatus.conditionFailed, at: word)
@@ -115,9 +115,8 @@ package struct Comparison {
     }
   }
 
-  /// Reads a comparison from the words of a command line, with or without spaces around the operator.
-  ///
-  /// - Parameter target: overrides the target that was typed, such as `mod`.
+  /// Reads a comparison from the words of a command line, with or without spaces around the operator. If `target` is
+  /// not nil, it replaces the target that was typed, such as `mod`.
   static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {
     let typed = try TypedComparison(words)
     do throws(ShellError) {
@@ -145,7 +144,7 @@ package struct Comparison {
     func string(at start: Int) throws(ShellError) -> ([UInt8], end: Int) {
       let (text, end) = try GoString.parse(bytes, from: start)
       var word = Word(text, column: start + 1, origin: .quoted)
-      if bytes[start..<end].contains(UInt8(ascii: "$")) { word.template = .text }
+      if bytes[start..<end].contains(UInt8(ascii: "$")) { word.template = .text }  // It may contain variables.
       return (try fill(word).bytes, end)
     }
     var position = skipBlanks(parenthesis + 1)

@@ -52,7 +52,7 @@ extension Command {
       """,
     ], effects: [.readsKeys, .writesKeys, .runsLines, .readsInput],
     except: { parsed in  // Returns the effects that this line doesn't have.
-      guard let line = try? OneLineTransaction(parsed.words) else {
+      guard let line = try? OneLineTransaction(parsed.words) else {  // The requests are not known yet.
         return [.writesKeys, .readsInput.when(!parsed.words.isEmpty)]
       }
       let onlyReads = (line.success + line.failure).allSatisfy { $0.first?.text == "get" }
@@ -100,6 +100,7 @@ extension Invocation {
     if request.mayWrite, !plan.isDryRun, let ban = WriteBan(for: self) {
       throw ban.refusal(of: command, session.mode)
     }
+    // A dry run has only the `simulated` response, and a real run only the `sent` response.
     let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : nil
     for put in (request.success + request.failure).map(\.requestPut) {
       try await warnIfKubernetesWouldDelete(in: put)
@@ -137,10 +138,11 @@ extension TxnRequest {
 struct TransactionReader {
   let invocation: Invocation
   private let input: any LineInput
-  /// The first parse error. It is deferred until all parts are read, so that the other lines don't run as commands.
+  /// The first parse error. It is thrown after all parts are read, so that the remaining lines don't run as commands.
   private(set) var failure: ShellError?
 
-  /// True if `$NAME` in the lines may be a variable. It isn't in a file, or after `<<'EOF'`.
+  /// True if `$NAME` in the lines may be a variable, which only strict mode expands. That holds for typed lines, a
+  /// script's lines and a strict-mode here-document, but not for a data file or after `<<'EOF'`.
   private let takesVariables: Bool
 
   /// - Parameter document: the here-document with the lines; nil if they follow the command.
@@ -174,19 +176,18 @@ struct TransactionReader {
     }
   }
 
-  /// Reads the lines up to the next empty one with `parse`.
-  ///
-  /// - Parameter isLast: true if the end of a file also ends the part, since the last empty line is often omitted.
+  /// Parses the lines up to the next empty line. If `isLast` is true, the end of a file also ends the part, since the
+  /// last empty line is often omitted.
   mutating func part<Element>(
     _ heading: String, isLast: Bool = false, _ parse: ([UInt8], TransactionReader) async throws -> Element
   ) async throws -> [Element] {
     let mode = invocation.session.mode
     if invocation[Command.interactive], mode != .prompt { invocation.announce(heading) }
     var elements: [Element] = []
-    // The user has to replace a line that couldn't be read. Otherwise the requests might run without a comparison that
-    // guards them.
+    // True after a typed line failed to parse. The user must then retype it before ending the part, or else the
+    // requests might run without a comparison that guards them.
     var needsReplacement = false
-    var meter = InputMeter("the transaction")
+    var meter = InputMeter("the transaction")  // Limits the memory that the lines may take.
     while true {
       guard let line = try await input.nextLine(prompt: heading + " ") else {
         if isLast, failure == nil, !input.isTyped { return elements }
@@ -239,7 +240,7 @@ struct TransactionReader {
       return expanded
     }
     let compare = Comparison(typed, from: invocation.viewpoint).compare
-    if compare.target == .value {
+    if compare.target == .value {  // A key that is compared with a secret variable is treated as secret too.
       invocation.traceComparison(of: compare.key, with: compare.value, from: words.last?.tracedValues ?? [])
     }
     return compare
@@ -254,9 +255,7 @@ struct TransactionReader {
     }
   }
 
-  /// Reads a `put`, `get` or `del` with its flags, by the table that also parses them as commands.
-  ///
-  /// - Parameter line: the text for an error; nil to use the words.
+  /// Parses a `put`, `get` or `del` with its flags, as if it were a command. Errors quote `line`, by default the words.
   func request(_ words: [Word], in line: String? = nil) async throws -> RequestOp {
     let line = line ?? words.map(\.shown).joined(separator: " ")
     guard words.count >= 2 else { throw ShellError("invalid txn request: \(line)", at: words.first) }

@@ -1,7 +1,7 @@
 import ShellCore
 import ShellLanguage
 
-/// The parts of a comparison on a command line. A system shell needs quotes around all of it, so it may be one argument.
+/// The parts of a comparison on a command line. A system shell needs it quoted whole, so it may be a single argument.
 ///
 ///     value(/a) = 'x y'         'value(/a) = x y'         'value("/a") = "x y"'
 ///
@@ -35,7 +35,8 @@ struct TypedComparison {
     }
     target = String(decoding: first.bytes[..<open], as: UTF8.self)
     let rest = texts[0][(open + 1)...]
-    // In `value(/a)='""'`, the tokenizer has already read the quotes that are syntax.
+    // True if the word may still contain quotes that are syntax, because it comes from a system shell or is quoted from
+    // before its `(`. In `value(/a)='""'`, the tokenizer has already removed those quotes.
     let hasRawQuotes =
       first.isFromCommandLine
       || first.quotedSource?.prefix { $0 != UInt8(ascii: "(") }.contains(where: Self.quotes.contains) == true
@@ -52,7 +53,7 @@ struct TypedComparison {
   /// Reads a comparison that is one argument with an unquoted key. Quotes in its value are literal, except for `""`.
   private mutating func readSingleArgument(_ text: Text) throws(ShellError) {
     try refuseFurtherComparison(in: text)
-    if text.prefix(2).elementsEqual(#"\""#.utf8, by: { $0 == ($1, true) }) {
+    if text.prefix(2).elementsEqual(#"\""#.utf8, by: { $0 == ($1, true) }) {  // The key begins with a typed \".
       throw malformed("remove the backslashes before the quotes")
     }
     let literal = try readKeyAndSign(Self.splitAtSign(text))
@@ -71,6 +72,7 @@ struct TypedComparison {
     if key.trimmed.count < key.count { ambiguityNote = "the spaces in the parentheses are part of the key" }
   }
 
+  /// Sets `sign` and `value` from `text`, the rest of the word after a quoted key, and from the `others` after it.
   private mutating func readAfterQuotedKey(_ text: Text, then others: ArraySlice<Text>) throws(ShellError) {
     guard text.first?.byte == UInt8(ascii: ")") else { throw malformed() }
     var rest = try readSign(after: text.dropFirst().drop { $0 == Self.space }, then: others)
@@ -123,7 +125,7 @@ struct TypedComparison {
     }.map { _, part in part }
     guard let sign else { return [text] }
     let hasEarlierSign = text[..<sign.startIndex].drop { $0.byte != UInt8(ascii: ")") }.contains(where: isSign)
-    if hasEarlierSign { return [text] }
+    if hasEarlierSign { return [text] }  // As in `/a)=f(x) = y`, where the spaces belong to the value.
     return [text[..<sign.startIndex].dropLast(), sign, text[sign.endIndex...].dropFirst()]
   }
 
@@ -168,7 +170,7 @@ struct TypedComparison {
 }
 
 extension Invocation {
-  /// Shows a note if quotes or spaces were taken literally. It is no error, because a stored JSON string has quotes.
+  /// Tells the user if quotes or spaces were taken literally. That is no error, as a stored JSON string has quotes.
   func noteLiteralQuotes(in comparison: ArraySlice<Word>) {
     guard comparison.count == 1, let ambiguityNote = try? TypedComparison(comparison).ambiguityNote else { return }
     let remedy = #"for etcdctl's syntax, put the key in quotes, as in `value("KEY") = "VALUE"`"#

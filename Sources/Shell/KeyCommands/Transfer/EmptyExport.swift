@@ -31,7 +31,8 @@ struct EmptyExport {
     try copyFile(to: path + suffix)
   }
 
-  /// True if the file begins with keys under the exported prefix. False at revision 1, when nothing was ever written.
+  /// True if the file's first keys have the exported prefix. Always false if the cluster is at revision 1, because it
+  /// has then never had any keys to export.
   private func isEarlierExport() async throws -> Bool {
     guard try await invocation.etcd.currentRevision() > 1, let input = try? ScriptReader.file(path) else {
       return false

@@ -92,7 +92,7 @@ extension Command {
     } else if isStandardOutput, isDryRun {
       while let page = try await pages.next() { count += page.count }
     } else if isStandardOutput {
-      pages.willExport = { invocation.willPrint($0) }
+      pages.willExport = { invocation.willPrint($0) }  // Tracks the secrets in redirected output.
       var replacedFile = invocation.console.replacedFile  // The target of `> FILE`, if any.
       return try await pages.stream(marksTruncation: !invocation.personReadsResults) { lines, countSoFar in
         if countSoFar == 0, let path = replacedFile.take() {
@@ -167,7 +167,7 @@ private struct ExportOptions: CommandOptions {
   init(_ arguments: some Arguments) throws {
     let chosen = arguments[Command.format]
     let layout = try arguments.mapLayout
-    let isNested = arguments[Command.nests] || layout != MapLayout()
+    let isNested = arguments[Command.nests] || layout != MapLayout()  // --depth and --spread-lists imply it.
     if isNested, chosen != .json, chosen != .yaml {
       throw ShellError.badArguments(
         "--nested, --depth and --spread-lists apply only to JSON and YAML maps",

@@ -26,7 +26,7 @@ struct FolderExport {
     }
   }
 
-  /// Writes one file per key. With `--prune`, deletes the other files within `prefix`, which have no key.
+  /// Writes one file per key. With `--prune`, also deletes the files under `prefix` that correspond to no key.
   func run(_ keys: [KeyValue], within prefix: Data) async throws {
     try KeyFolder.checkNames(of: keys)
     if invocation[DryRun.flag] { return try preview(keys, within: prefix) }
@@ -63,6 +63,7 @@ struct FolderExport {
     try checkDeletion(of: files)
   }
 
+  /// Throws if the folder has files without a key (`files.others`), unless `--prune` can safely delete them.
   private func checkDeletion(of files: KeyFolder.Files) throws(ShellError) {
     if files.others.isEmpty { return }
     let names = files.sample.listed

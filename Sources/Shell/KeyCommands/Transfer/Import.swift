@@ -56,14 +56,15 @@ extension Command {
     let checksAllFirst =
       (invocation.refusesIncomplete && options.names.count > 1)
       || (invocation.session.settings.treatsWarningsAsErrors && !importer.prunes)
-    // A preview keeps the changes to write them after the confirmation, whereas a dry run only lists them.
+    // Changes that await confirmation stay in memory, as do those that are checked first. A dry run only lists them.
     let keepsAllInMemory = plan.isPreviewed ? !plan.isDryRun : checksAllFirst
     if keepsAllInMemory { changes = importer.limitingMemory(of: changes) }
-    if checksAllFirst, !plan.isPreviewed { changes = try await plan.survey(changes).changes }
+    if checksAllFirst, !plan.isPreviewed { changes = try await plan.survey(changes).changes }  // Reads all now.
     let action = importer.prunes ? "written or deleted" : "imported"
     let result = plan.isDryRun ? try await plan.list(changes) : try await plan.carryOut(changes, as: action)
     guard var outcome = result else { return }
     let summary = outcome.summary
+    // A written key of the source is a step, and an unchanged key is an empty step. Deletions are steps too.
     let sourceKeyCount = summary.stepCount + summary.emptyStepCount - summary[.delete].count
     if !plan.isPreviewed, !invocation.session.settings.writes.isHeldBack, summary[.delete].count > 0 {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")

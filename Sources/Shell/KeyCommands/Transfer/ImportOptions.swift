@@ -12,7 +12,7 @@ struct ImportOptions: CommandOptions {
   /// The here-document that takes the place of standard input.
   let document: Word?
   let names: [Word]
-  /// True if the only name stands for all keys that begin with it.
+  /// True if the single entry of `names` is a prefix, which selects all keys that begin with it.
   let isPrefix: Bool
   let layout: MapLayout
   let prunes: Bool

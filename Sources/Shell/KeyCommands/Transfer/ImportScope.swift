@@ -45,9 +45,8 @@ struct ImportScope {
     }
   }
 
-  /// The stored keys to compare the source with.
-  ///
-  /// - Parameter isConfined: true to return only keys under `--into`, even if a name selects others.
+  /// The stored keys to compare the source with. If `isConfined` is true, only keys under `--into` are returned, even
+  /// if a name selects others.
   func targets(on etcd: any Etcd, at revision: Int64, isConfined: Bool) -> StoredKeys {
     let namesSelectStoredKeys = selectsNewNames && !names.isEmpty
     if renaming.isNone || (namesSelectStoredKeys && !isConfined) {
@@ -59,12 +58,12 @@ struct ImportScope {
     }
   }
 
-  /// The selected keys of a source under their new names, and an account of what was not found or left out.
+  /// The selected keys of a source under their new names. It also records what was not found or was left out.
   struct ImportedKeys: KeyPages {
     private var base: any KeyPages
     private let scope: ImportScope
     private(set) var count = 0
-    /// The positions of the names that have selected nothing so far.
+    /// The indices in `scope.names` of the names that have selected no key so far.
     private(set) var unused: [Int]
     /// The keys outside the directory of `--strip`.
     private(set) var outside = ChangeSet.Sample()

@@ -48,7 +48,7 @@ struct Importer {
     }
   }
 
-  /// Opens the source for `body`. Its last argument is the source's store, or nil if the source is a file.
+  /// Opens the source, and calls `body` with the scope, the selected keys, and the source's store (nil for a file).
   private func withScope(
     checksFileFirst: Bool, _ body: (ImportScope, inout ImportScope.ImportedKeys, (any Etcd)?) async throws -> Void
   ) async throws {
@@ -64,16 +64,17 @@ struct Importer {
 
   // MARK: The changes
 
-  /// - Parameter isGuarded: false overwrites keys as `put` does. With `--prune`, all changes have conditions.
+  /// The import's steps, one for each key. If `isGuarded` is true, a write requires that its key is still as it was
+  /// read; otherwise it overwrites the key as `put` does. With `--prune`, all steps are guarded.
   func changes(isGuarded: Bool, at revision: Int64 = 0) -> ChangeSet {
     let changes = ChangeSet(isRepeatable: false) { takeUnchecked in
       try await withScope(checksFileFirst: !prunes) { scope, keys, sourceStore in
         var trace = RenamingTrace(from: renaming.strip, to: renaming.into, isCopy: false, by: invocation)
-        let uses = document.map(VariableUses.init)
+        let uses = document.map(VariableUses.init)  // The variables in a here-document, which may be secrets.
         func take(_ step: ChangeSet.Step) async throws {
           for change in step.changes {
             guard let value = change.new?.value else { continue }
-            // Trace the value, because --strip may remove the word in its key that marks it as a secret.
+            // Keep track of secrets, because --strip may remove the word in the key that marks the value as secret.
             if !renaming.strip.isEmpty { trace.add(value, at: change.key) }
             if let uses { invocation.traceWrite(of: value, to: change.key, from: uses.variables(in: value)) }
           }
@@ -85,7 +86,8 @@ struct Importer {
           return try await prune(targets, to: &keys, take)
         }
         var puts = PutPlanner(on: invocation.etcd, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
-        // Don't pin the revision for a pipe, which may deliver a key long after its stored value has changed.
+        // Look up unsorted keys at one revision, so as not to read the import's own writes. Don't do so for a pipe,
+        // which may deliver a key long after its stored value has changed.
         var lookup = KeyLookup(on: invocation.etcd, at: revision, keepsRevision: !isPipe && !keys.isAscending)
         while true {
           let group = await PageGroup(from: &keys, isPipe: isPipe)
@@ -132,7 +134,7 @@ struct Importer {
     return page.indices.sorted { rounds[$0] < rounds[$1] }.map { page[$0] }
   }
 
-  /// - Parameter keptCount: the number of stored keys that are also in the source.
+  /// Throws if `--prune` may not make these deletions. `keptCount` is the number of stored keys that are in the source.
   private func checkDeletions(_ deletions: [KeyChange], keptCount: Int, missingSubmodules: [Data]) throws(ShellError) {
     let submodule = missingSubmodules.first { directory in deletions.contains { $0.key.starts(with: directory) } }
     if let submodule, !invocation[KeyFileFlags.allowsEmpty] {
@@ -154,12 +156,13 @@ struct Importer {
     var deletions = [KeyChange]()
     var leased = ChangeSet.Sample()
     var leaseConflicts = ChangeSet.Sample()
-    let skipped = keys.skipped
+    let skipped = keys.skipped  // Keys under these names, such as hidden files, are not deleted.
     var meter = InputMeter(sourceName)
     let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, _ in
       try meter.add(change)
       if let stored = change.old, stored.lease != 0 {
-        // Leased keys are kept. That is a conflict only if the source has another value for the key, without a lease.
+        // Leased keys are kept. Record a conflict only if the source has a different value for the key, without a
+        // lease.
         guard let new = change.new, new.lease == 0, !layout.isSame(new.value, stored.value) else {
           return leased.add(change.key)
         }
@@ -232,9 +235,8 @@ struct Importer {
     try invocation.warn(refusal.plainMessage ?? refusal.message)
   }
 
-  /// Passes on all keys that differ, the stored one as the old side, with the revision that was read.
-  ///
-  /// - Returns: false if neither side has a key.
+  /// Visits each key that differs, with the stored pair as the old side and the revision at which that was read.
+  /// Returns false if neither side has a key.
   func compare(at revision: Int64, _ visit: (KeyChange, _ revision: Int64) -> Void) async throws -> Bool {
     var hasKeys = false
     try await withScope(checksFileFirst: false) { scope, keys, _ in
@@ -284,7 +286,7 @@ struct Importer {
     }
   }
 
-  /// Refuses, or warns of, a source that has given no keys, or none for one of the names.
+  /// Throws or warns if the source has no keys at all, or has no key for one of the names on the command line.
   private func checkComplete(_ keys: ImportScope.ImportedKeys) throws(ShellError) {
     try reportRenamingProblems(in: keys)
     if prunes, keys.content == .nothing, isPipe {
@@ -296,7 +298,7 @@ struct Importer {
     }
     let overrideFlag = prunes ? "--allow-empty" : "--allow-incomplete"
     let isAllowed = invocation[prunes ? KeyFileFlags.allowsEmpty : KeyFileFlags.allowsIncomplete]
-    if selection.hasNames, let first = keys.unused.first, !(prunes && isAllowed) {
+    if selection.hasNames, let first = keys.unused.first, !(prunes && isAllowed) {  // A name matched nothing.
       let message =
         "\(sourceName) has no key at or below \(keys.unused.map { names[$0].shown }.joined(separator: " or "))"
       guard keys.unused.count == names.count || invocation.refusesIncomplete else {
@@ -328,6 +330,7 @@ struct Importer {
       } else {
         "\(sourceName) is empty"
       }
+    // A deliberately empty source, such as `{}`, gets only a warning, unless a flag depends on it having keys.
     let needsKeys = prunes || isStripped || invocation.flags[Command.exitCodeFlag]
     if keys.isExplicitlyEmpty, !needsKeys { return try invocation.warn(message) }
     let isErrorByDefault = isStripped || keys.content == .text || invocation.refusesIncomplete
@@ -349,7 +352,7 @@ private struct PutPlanner {
   private let layout: MapLayout
   private let isGuarded: Bool
   private var leases: LeaseCache
-  /// Maps a key's hash to the hash of its planned value. Nil if the source is known not to repeat keys.
+  /// Maps each planned key's hash to the hash of its value and lease. Nil if the source is known not to repeat keys.
   private var planned: [Int: Int]?
   /// The stored keys that the import detaches from their leases.
   private(set) var detachedKeys = ChangeSet.Sample()
@@ -361,7 +364,8 @@ private struct PutPlanner {
     planned = hasDistinctKeys ? nil : [:]
   }
 
-  /// - Parameter leaseTTLs: the time to live of leases, to grant them again if they have ended.
+  /// The step that writes `kv`; empty if the key is unchanged. A lease that has ended is granted again with its TTL
+  /// from `leaseTTLs`, or else the key is written without a lease.
   mutating func step(to kv: KeyValue, replacing stored: KeyValue?, leaseTTLs: [Int64: Int64]) async throws
     -> ChangeSet.Step
   {

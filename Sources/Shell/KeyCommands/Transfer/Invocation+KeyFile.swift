@@ -73,13 +73,15 @@ extension Arguments {
 }
 
 extension Invocation {
-  /// True if keys that are missing from the input are an error. A plain `diff` only shows them.
+  /// True if keys that are missing from the source are an error. They always are with --prune. They also are in a
+  /// strict import and in `diff --exit-code`, unless --allow-incomplete is given. A plain `diff` only shows them.
   var refusesIncomplete: Bool {
     let isStrict = flags[Command.exitCodeFlag] || (session.settings.isStrict && command.effects.contains(.writesKeys))
     return flags[KeyFileFlags.prunes] || (isStrict && !flags[KeyFileFlags.allowsIncomplete])
   }
 
-  /// The directory that the names in a map, table or folder are relative to. `--into` takes the place of `cd`.
+  /// The directory that the names in a map, table or folder are relative to: the current directory, or none if `--into`
+  /// will prefix them instead.
   var baseDirectoryForNames: Data {
     let hasIntoWithoutStrip = !self[KeyFileFlags.into].isEmpty && self[KeyFileFlags.strip].isEmpty
     return hasIntoWithoutStrip ? Data() : Data(viewpoint.directory)

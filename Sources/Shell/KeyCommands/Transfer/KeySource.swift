@@ -9,18 +9,19 @@ import ShellLanguage
 
 /// Where `import` and `diff --with` read keys from.
 enum KeySource {
-  /// A copy of a backup, or the cluster of a context.
+  /// An embedded server on a copy of a backup, or the cluster of a context.
   case store(any Etcd, name: String)
-  /// Keys in any order, and perhaps more than once.
+  /// The keys of a file or folder. They may be in any order, and may repeat.
   case file(any KeyPages)
 
   static let contextMark = "context:"
 }
 
 extension Invocation {
-  /// Opens what a user has named: a backup, a file or folder of keys, `-` or `context:NAME`.
+  /// Opens the source `name` for `body`: a backup, a file or folder of keys, `-` or `context:NAME`.
   ///
-  /// - Parameter checksFileFirst: false if `body` reads all keys before it acts on any.
+  /// - Parameter checksFileFirst: true to check a whole file for errors before calling `body`. That is unnecessary if
+  ///   `body` reads all keys before it acts on any.
   func withKeySource(_ name: Word, checksFileFirst: Bool, _ body: (KeySource) async throws -> Void) async throws {
     let path = name.text
     let salvages = self[GlobalFlags.salvage]

@@ -3,9 +3,9 @@ import EtcdAPI
 import Keyspace
 import Platform
 
-/// The next pages of a source, whose keys are looked up together.
+/// Consecutive pages of an import's source, whose keys are looked up in the cluster together.
 struct PageGroup {
-  /// The memory for a key apart from its bytes, including the stored key that it is compared with.
+  /// The estimated memory overhead of a key and of the stored key that it is compared with, apart from their bytes.
   private static let bytesPerKey = 600
   private static let bytesInOrderMax = min(24 << 20, SizeLimit.document.bytes / 4)
   /// Unsorted keys get larger groups, because the whole store may have to be scanned for each group.
@@ -31,7 +31,7 @@ struct PageGroup {
         pages.append((page, source.leaseTTLs))
         count += page.count
         for kv in page {
-          bytes += Self.bytesPerKey + 2 * (kv.key.count + kv.value.count)
+          bytes += Self.bytesPerKey + 2 * (kv.key.count + kv.value.count)  // Twice, for the stored pair.
           if kv.key.lexicographicallyPrecedes(previous) { bytesMax = Self.bytesOutOfOrderMax }
           previous = kv.key
         }

@@ -11,7 +11,7 @@ struct StoredKeys: KeyPages {
   private let etcd: any Etcd
   private let name: String?
   private let isIncluded: ((Data) -> Bool)?
-  private var ranges: ArraySlice<KeyRange>
+  private var ranges: ArraySlice<KeyRange>  // The ranges whose scans have not begun.
   private var scan: KeyScan?
   /// The range of `scan`, until its first page has been read.
   private var unreadRange: KeyRange?
@@ -47,7 +47,7 @@ struct StoredKeys: KeyPages {
     while true {
       let page = try await nextPermittedPage()
       revision = scan?.revision ?? revision
-      guard var selected = page.map(selection.keys) else {
+      guard var selected = page.map(selection.keys) else {  // Without a page, begin the next range.
         guard let range = ranges.popFirst() else { return nil }
         scan = KeyScan(range, on: etcd, at: revision)
         unreadRange = range
@@ -59,8 +59,8 @@ struct StoredKeys: KeyPages {
     }
   }
 
-  /// Reads the scan's next page. If its range is denied, queues narrower ranges instead: a user who was granted `/app/`
-  /// may name it as `/app`, but can read neither that prefix nor that key.
+  /// Reads the scan's next page. If permission for its range is denied, queues narrower ranges and returns nil. A user
+  /// who was granted `/app/` may name it as `/app`, but can read neither the prefix `/app` nor that key.
   private mutating func nextPermittedPage() async throws(EtcdError) -> [KeyValue]? {
     let range = unreadRange.take()
     do throws(EtcdError) {
@@ -86,9 +86,8 @@ struct StoredKeys: KeyPages {
 }
 
 extension KeyPages {
-  /// Reads to the end, and passes on in order each key that differs from the stored ones, which are the old side.
-  ///
-  /// - Returns: the number of keys that are the same.
+  /// Reads to the end, and visits in order each key that differs from `stored`, which is the old side of the change.
+  /// Returns the number of keys that are the same.
   mutating func compare(
     with stored: StoredKeys, by isSame: (Data, Data) -> Bool,
     _ visit: (KeyChange, _ revision: Int64) throws -> Void

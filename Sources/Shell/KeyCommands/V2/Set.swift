@@ -133,6 +133,7 @@ private struct V2Writer {
     }
   }
 
+  /// Treats the key as secret if `flag` compares it with a secret variable.
   func traceComparison(with flag: TypedFlag<[UInt8]>) {
     guard let value = invocation.given(flag), let word = invocation.word(of: flag) else { return }
     invocation.traceComparison(of: keyWord.data, with: Data(value), from: word.tracedValues)
@@ -146,12 +147,12 @@ private struct V2Writer {
     let variables = valueWord.tracedValues
     invocation.traceWrite(of: request.value, to: request.key, from: variables)
     switch try await invocation.put(request, when: condition, leasedFor: try invocation.timeToLive()) {
-    case nil: break
+    case nil: break  // A dry run.
     case .done(let response):
       try await invocation.show(.put(response)) {
         invocation.willPrint(variables: variables)
-        let hasCredential = variables.contains { $0.isSecret && $0.evidence == .variable }
-        try await invocation.show(echo(of: request.value, at: request.key, isSecret: hasCredential))
+        let usesCredentialVariable = variables.contains { $0.isSecret && $0.evidence == .variable }
+        try await invocation.show(echo(of: request.value, at: request.key, isSecret: usesCredentialVariable))
       }
     case .refused(let current, let revision):
       throw condition!.failure(of: request.key, current, under: invocation.secretPolicy).error(

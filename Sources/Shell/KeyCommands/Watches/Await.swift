@@ -31,7 +31,7 @@ extension Command {
     let printer = EventPrinter(invocation, of: range, on: stream, created: created, showsAll: true)
     let name = invocation.words[0].shown
     let timeout = invocation.given(timeLimit)
-    // At the timeout, let the watch catch up. If it can't confirm that it has, read the keys to find missed changes.
+    // At the timeout, let the watch catch up. If the server can't confirm that, read the keys to find missed changes.
     let needsCheck = timeout != nil && stream.remote?.confirmsProgress == false
     let check = needsCheck ? MissedChangeCheck(range, invocation.filter, from: start, on: invocation.etcd) : nil
     let timer = timeout.map { timeout in
@@ -81,7 +81,7 @@ extension Command {
             try await printer.show(response)
           }
         } catch var error as ShellError where response.canceled {
-          // Replace the exit status, which is the same as for a timeout and so would claim that nothing has changed.
+          // A cancelled watch has the exit status of a timeout, which would claim that nothing has changed. Replace it.
           error.status = ExitStatus.error
           throw error
         }

@@ -2,8 +2,8 @@ import EtcdAPI
 import Keyspace
 import Synchronization
 
-/// Turns the events of a watch into one response for each burst. The changes that arrive while the caller is busy make
-/// the next burst, so the last one is never missed.
+/// Turns the events of a watch into one response for each burst. The changes that arrive while the caller is busy form
+/// the next burst, so the last change is never missed.
 ///
 ///     events       x x  x            x   x
 ///     responses               *                 *
@@ -25,7 +25,7 @@ final class Bursts: Sendable {
   /// - Parameter quiet: the time without a change that ends a burst.
   init(after quiet: Duration) { self.quiet = quiet }
 
-  /// Passes a watch's reports on, and counts an outage as a change, because the cluster may have been restored.
+  /// Forwards a watch's reports. The end of an outage counts as a change, because the cluster may have been restored.
   var observer: Observer<WatchReport> {
     Observer { [outer = WatchStream.observer] report in
       outer?(report)

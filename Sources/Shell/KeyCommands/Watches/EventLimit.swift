@@ -7,8 +7,8 @@ import Synchronization
 ///     …
 ///     [1] 15:24:08 and 1204 more changes
 ///
-/// In the background, a watch shares the screen with the answers to commands. There it shows only a sample of a large
-/// transaction, and only an occasional count for as long as a flood lasts.
+/// A background watch shares the screen with the output of commands. So it shows only the first few events of a large
+/// transaction, and only an occasional count for as long as events arrive faster than the limit (a "flood").
 final class EventLimit: Sendable {
   struct Skipped {
     var count: Int
@@ -24,7 +24,7 @@ final class EventLimit: Sendable {
   private static let secondsPerReport = 10
 
   private struct State {
-    var windowStart = ContinuousClock.now
+    var windowStart = ContinuousClock.now  // The start of the second whose printed rows are counted in `rows`.
     var rows = 0
     var isSkipping = false
     var skippedSinceReport = 0
@@ -34,7 +34,7 @@ final class EventLimit: Sendable {
   private let state = Mutex(State())
   private let isInBackground: Bool
   private let report: Report
-  private var rowsMax: Int { isInBackground ? 20 : 50 }
+  private var rowsMax: Int { isInBackground ? 20 : 50 }  // Per second.
 
   init(isInBackground: Bool, report: @escaping Report) {
     self.isInBackground = isInBackground
@@ -80,7 +80,7 @@ final class EventLimit: Sendable {
         let hasFloodEnded = !isInBackground || state.skippedThisSecond <= rowsMax
         state.skippedThisSecond = 0
         if state.skippedSinceReport > 0, hasFloodEnded || second.isMultiple(of: Self.secondsPerReport) {
-          // Under the lock, so that no later event is printed first.
+          // Report while holding the lock, so that no later event is printed first.
           let count = exchange(&state.skippedSinceReport, with: 0)
           report(Skipped(count: count, firstRevision: second == 0 ? revision : nil, continues: !hasFloodEnded))
         }

@@ -39,7 +39,7 @@ struct EventPrinter: Sendable {
   func show(_ response: WatchResponse) async throws {
     if response.canceled { try await invocation.showEnd(ofWatch: response) }
     if response.startsNewHistory { return informOfNewHistory(after: response.header.revision) }
-    if invocation.feedsTextTool {
+    if invocation.feedsTextTool {  // The output is piped to a program such as grep.
       invocation.willPrint(CommandOutput.watch(response).keyValues)
       for event in response.events { invocation.console.writeLine(invocation.pipedLine(of: event)) }
     } else if let limit {
@@ -73,7 +73,7 @@ struct EventPrinter: Sendable {
 }
 
 extension Invocation {
-  /// The command that lists the changes of a range. For a pattern or two bounds, it may list more.
+  /// The `log` command for a range. For a pattern or two bounds, it uses their common prefix, so may list more keys.
   fileprivate func logCommand(of range: KeyRange, from revision: Int64? = nil) -> SuggestedCommand {
     let log: SuggestedCommand = revision.map { "log --rev \($0)" } ?? "log"
     if range.isSingleKey { return suggestion(log, keys: [range.key]) }

@@ -19,7 +19,7 @@ final class MissedChangeCheck: Sendable {
     let filter: KeyFilter
     let etcd: any Etcd
 
-    /// - Parameter oldestPut: the first revision that matters for `lastModRevision`; nil if only the count does.
+    /// Reads a summary. `lastModRevision` may ignore puts before `oldestPut`. Pass nil if only the count matters.
     func summary(at revision: Int64 = 0, oldestPut: Int64? = nil) async throws -> Summary {
       if filter.isEmpty {
         var request = RangeRequest(range, at: revision)
@@ -49,7 +49,7 @@ final class MissedChangeCheck: Sendable {
   private let start: Int64
   /// The state of the keys at the start. It is read immediately, before its revision can be compacted.
   private let initial: Task<Summary, any Error>
-  /// For each revision that the watch has returned, how it changed the number of keys.
+  /// For each revision that the watch has delivered, the number of keys created minus the number deleted.
   private let countChanges = Mutex<[Int64: Int]>([:])
 
   /// - Parameter start: the watch's first revision; 0 if it starts now.
@@ -70,13 +70,14 @@ final class MissedChangeCheck: Sendable {
     }
   }
 
-  /// Reads the keys, lets the watch catch up, and throws if its events don't explain them.
+  /// Reads the keys, lets the watch catch up, and throws if the watch's events don't explain how the keys have changed.
   func verify(after catchUp: () async throws -> Void) async throws {
     var baseline = try await initial.value
     let firstWatched = start > 0 ? start : baseline.revision + 1
     let oldestPut = min(firstWatched, baseline.revision + 1)
     let now = try await keys.summary(oldestPut: baseline.keyCount <= Self.sortedKeysMax ? oldestPut : nil)
     let isUnchanged = now.keyCount == baseline.keyCount && now.lastModRevision < oldestPut
+    // Nothing can be missed before the watch's first revision, or if neither the keys nor the watch show a change.
     if now.revision < firstWatched || (isUnchanged && countChanges.withLock({ $0.isEmpty })) { return }
     try await catchUp()
     // If the watch started at a future revision, move the baseline to just before it.

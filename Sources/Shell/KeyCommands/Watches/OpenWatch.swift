@@ -39,7 +39,7 @@ struct OpenWatch {
     var bursts: Bursts?
     if case .runWhenSettled(_, let quietTime) = options.action { bursts = Bursts(after: quietTime) }
 
-    // `bursts` observes the stream, because the end of an outage counts as a change.
+    // `bursts` receives the watch's connection reports, because it counts the end of an outage as a change.
     stream = try await WatchStream.$observer.withValue(bursts?.observer ?? WatchStream.observer) {
       try await invocation.openStream(for: request)
     }
@@ -100,7 +100,7 @@ struct OpenWatch {
     ]
   }
 
-  /// Runs the `--settle` program. A signal stops the program before etch exits, so it can't overlap with a restart.
+  /// Runs the `--settle` program. On a signal, stops it before etch exits, so a restarted etch can't run a second copy.
   private func runSettled(_ program: [String]) async throws {
     try await invocation.cancellingOnSignal {
       try await invocation.session.sharingConnection { try await run(program, adding: $0) }
@@ -116,6 +116,7 @@ struct OpenWatch {
 extension Invocation {
   fileprivate func openStream(for request: WatchCreateRequest) async throws -> WatchStream {
     do throws(EtcdError) {
+      // Receive large responses in parts to save memory, unless the format shows how the server grouped the events.
       let printsWholeResponses = [.json, .fields, .protobuf].contains(format)
       return filter.applied(to: try await printsWholeResponses ? etcd.watch(request) : etcd.watchInParts(request))
     } catch {
@@ -136,7 +137,7 @@ extension Invocation {
       ended.cause = explanation.cause
       ended.remedy = explanation.remedy
       ended.commands = explanation.commands
-      if !request.range.isSingleKey, !request.range.contains(request.key) {
+      if !request.range.isSingleKey, !request.range.contains(request.key) {  // The range is empty.
         ended.cause = "the second argument is the end of a range, and must sort after the first"
         ended.remedy = "use `watch KEY` to follow a key, or `every 2 COMMAND` to repeat a command"
       }

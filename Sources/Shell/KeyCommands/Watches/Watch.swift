@@ -89,7 +89,7 @@ extension Invocation {
   }
 
   fileprivate func hintIfNoKeyIsWatched(by request: WatchCreateRequest) async {
-    // Skip the hint for `watch DIR/` in a script, which has already been told that only one key is watched.
+    // Skip the hint for `watch DIR/` in a script, where etch has already said that only one key is watched.
     guard personReadsResults, !waitsForLiteralDirectory else { return }
     if request.rangeEnd.isEmpty { return await hintAtDirectory(request.key) }
     guard isPattern(at: 0) else { return }

@@ -14,7 +14,7 @@ public struct BackupSource: Sendable {
 
   /// - Parameters:
   ///   - name: `-` for standard input.
-  ///   - opened: the file, if the caller has looked at it already.
+  ///   - opened: the file, if the caller has already opened it to read its first bytes.
   package init(_ name: String, salvages: Bool, opened: PeekedFile? = nil) async throws {
     self.salvages = salvages
     path = name == "-" ? "standard input" : name

@@ -17,7 +17,7 @@ package struct EditedFile {
   private static let newline = UInt8(ascii: "\n")
 
   package init(_ value: Data, of key: Data) throws(ShellError) {
-    // Named after the key, so that the editor recognizes the type of text.
+    // Name the file after the key's last segment, so that the editor recognizes the type of text.
     let name = String(decoding: key.split(separator: DirectoryPath.separator).last ?? Data(), as: UTF8.self)
       .filter { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "." || $0 == "-") }
     let directory = environmentVariable("TMPDIR").flatMap { PeekedFile.isDirectory($0) ? $0 : nil } ?? "/tmp"

@@ -14,7 +14,7 @@ final class OutputSpool: Console.Sink {
   private let errors: Console
   private let writeError = Mutex<Int32?>(nil)
 
-  /// Nil if the file has no contents to lose, or if its directory is read-only.
+  /// Nil if the file has no contents to lose, or if no temporary file can be created in its directory.
   init?(replacing path: String, errors: Console) {
     guard hasContent(path) else { return nil }
     // Create the spool on the same disk as the file, so that a full disk is detected before the file is truncated.

@@ -2,7 +2,7 @@ import DiskIO
 import ShellInput
 import ShellLanguage
 
-/// The files that no command may write: a running member's database and WAL, and the sources of a replay.
+/// The files that no command may write: a running member's database and WAL, and the files that `--replay` reads.
 package struct ProtectedFiles: Sendable {
   private var replayedBackup: String?
   private var replayedDirectories: [String] = []

@@ -12,7 +12,7 @@ import ShellLanguage
 ///     del -r /app                             --prefix /app/
 struct ArgumentResolver: Sendable {
   private let takesRevision: Bool
-  /// False for `rm -r` and `ls -r`, which keep their meaning from etcdctl v2.
+  /// True if `-r` becomes `--prefix`. `rm` and `ls` declare their own `-r`, which keeps its meaning from etcdctl v2.
   private let turnsDirectoryIntoPrefix: Bool
 
   /// True if the command takes `--rev` or `-r`.
@@ -104,9 +104,9 @@ extension Invocation {
       return try await revision(typed, at: word)
     }
     let number = flags[Revision.start]
-    // Pass even a negative number through, as etcdctl's `get` does. etcd ignores it.
+    // When running as etcdctl, pass even a negative number to a read, as etcdctl's `get` does. etcd ignores it.
     if !isExtended, command.effects.contains(.readsKeys) { return number }
-    if number < 0, number != .min { return try await revision(.before(-number), at: word) }
+    if number < 0, number != .min { return try await revision(.before(-number), at: word) }  // `-Int64.min` would trap.
     return try count(Revision.start)
   }
 
@@ -120,7 +120,8 @@ extension Invocation {
     let isFromVariable = word.valueParts.contains { $0.contains(atSignOffset) }
     let expectsRevision = parameter.kind == .pastKey || parameter.kind == .revision
     if !expectsRevision {
-      // Accept `KEY@REVISION` from a person, who may have copied it from `log`. In a script, `user@2` is just a key.
+      // Accept `KEY@REVISION` where patterns expand, or in a read whose results a person sees, as it may be copied from
+      // `log`. In a script, `user@2` is just a key. An existing key of that full name always takes precedence.
       let acceptsRevisionSuffix =
         session.expandsPatterns || (personReadsResults && command.effects.subtracting(.readsKeys).isEmpty)
       guard acceptsRevisionSuffix, !session.settings.isEtcdctlLine, !isFromVariable, !specifiesKeyRange else {
@@ -154,14 +155,14 @@ extension Invocation {
     session.expandsPatterns || words.prefix(2).contains(where: \.hasActiveWildcard) || waitsForLiteralDirectory
   }
 
-  /// Runs the command's body with its resolved arguments, and again if a failed read has corrected a key's name.
+  /// Resolves the arguments and runs the command. If the command throws ``Retry``, runs it with the corrected name.
   func resolveAndRun() async throws {
     let resolved = try await command.resolver.resolve(self)
     do {
       do {
         try await command.run(resolved)
       } catch let error as EtcdError where error.code == .permissionDenied && !command.effects.writes {
-        try await resolved.retryAfterMiss()
+        try await resolved.retryAfterMiss()  // A mistyped name may lie outside the user's permissions.
         throw error
       }
     } catch let retry as Retry {

@@ -54,7 +54,6 @@ extension Arguments {
     return value
   }
 
-  /// Throws if the flag is missing.
   package func require(_ flag: any CommandFlag) throws(ShellError) {
     if isGiven(flag) { return }
     throw ShellError("required flag(s) \"\(flag.flag.name)\" not set", usage: command.usage)

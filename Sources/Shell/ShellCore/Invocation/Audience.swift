@@ -29,7 +29,7 @@ package enum Audience: Equatable, Sendable {
 
 extension Session {
   /// True if a person has typed the running line at the prompt. Unlike the audience, this can change what a write
-  /// does, because it also decides wildcards, times as revisions and some exit statuses.
+  /// does: it decides whether wildcards expand and times count as revisions, and it affects some exit statuses.
   package var isTypedAtPrompt: Bool { mode == .prompt && input.person != nil }
 }
 

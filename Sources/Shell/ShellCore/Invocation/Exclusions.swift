@@ -6,7 +6,7 @@ import Synchronization
 
 /// The patterns of `--exclude`, and which of them have matched a key that the command would otherwise have selected.
 final class Exclusions: Sendable {
-  private let patternsByText: [[KeyPattern]]
+  private let patternsByText: [[KeyPattern]]  // For each of `texts`, the patterns that it stands for.
   private let texts: [[UInt8]]
   private let unusedIndices: Mutex<[Int]>
 
@@ -63,13 +63,13 @@ final class Exclusions: Sendable {
 }
 
 extension Invocation {
-  /// Wraps `changes` so that walking them warns if an exclusion matches no key, but resembles one that is changed.
+  /// Wraps `changes` so that walking them warns of an exclusion that matches no key but resembles a changed key.
   ///
   /// - Parameter expectsNewNames: true for an import, where similar names are often intended, such as `leader` and
-  ///   `leader_election`. Only very close matches get a warning then, and the others a note.
+  ///   `leader_election`. Then only a very close match gets a warning, and any other gets a note.
   package func checkingExclusions(of changes: ChangeSet, expectsNewNames: Bool = false) -> ChangeSet {
     guard let exclusions else { return changes }
-    // If the warning would stop the command, no change may pass until every exclusion has matched.
+    // If the warning would stop the command, hold back all changes until every exclusion has matched a key.
     let warningIsFatal = session.isTypedAtPrompt || session.settings.isStrict || session.settings.treatsWarningsAsErrors
     return ChangeSet(isRepeatable: changes.isRepeatable) { emit in
       var held: [ChangeSet.Step] = []

@@ -9,8 +9,8 @@ import ShellTerminal
 extension Invocation {
   package func confirm(_ question: String) async throws { try await confirm(Question(question)) }
 
-  /// Returns if the user confirms, and immediately in a script or with `--yes`. Throws if the user declines, which also
-  /// cancels any lines entered together with this one.
+  /// Asks the question, except in a script or with `--yes`. Throws if the user declines, which also cancels any lines
+  /// that were entered together with this one.
   package func confirm(_ question: Question, otherwise messageIfDeclined: String = Question.declined) async throws {
     if try await isConfirmed(question) { return }
     console.writeErrorLine(messageIfDeclined)
@@ -107,7 +107,7 @@ extension Session.Node {
   fileprivate var hasLostDataDirectory: Bool {
     guard dataDirectory != nil else { return false }
     let lostCount = etcd.embeddedStorageFailures.count { $0.error.message == StorageFailure.lostDirectory }
-    let runningCount = lab?.members.count { $0.condition == .up || $0.condition == .paused } ?? 1  // No lab: one node.
+    let runningCount = lab?.members.count { $0.condition == .up || $0.condition == .paused } ?? 1  // 1: a single node.
     return lostCount > 0 && lostCount >= runningCount
   }
 }

@@ -9,8 +9,8 @@ extension Invocation {
   ///     del /app/ --exclude keep --yes      adding --prefix      del --prefix --exclude keep /app/
   ///
   /// - Parameters:
-  ///   - added: Boolean flags to add. A flag that selects more keys replaces `--prefix` and `-r`, and drops `--yes`,
-  ///     because the user has not agreed to change those keys.
+  ///   - added: Boolean flags to add. If one of them selects more keys, the typed `--prefix` and `-r` are dropped.
+  ///     So is `--yes`, because the user has not agreed to change those keys.
   ///   - revision: a value for `--rev`.
   ///   - replacements: new arguments by position, with keys as full names.
   /// - Returns: one command, or none if it would be invalid, incomplete or reveal a password. The caller's message must
@@ -48,7 +48,7 @@ extension Invocation {
     return kept
   }
 
-  /// The command-line flags that became session settings. Connection flags are added later, when the line is printed.
+  /// For a single command, the flags that became session settings. Printing the line adds the connection flags.
   private var sessionFlags: [SuggestedCommand] {
     guard session.mode == .oneShot else { return [] }
     let settings = session.settings

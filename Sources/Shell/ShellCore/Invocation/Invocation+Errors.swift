@@ -11,6 +11,7 @@ extension Invocation {
     if command.wraps { return error }
     if error.is(.compacted) { return await explained(compaction: error) }
     if error.code == .permissionDenied { return await explained(denial: error) }
+    // Check whether the server is kine, which implements only a part of etcd's API on top of SQL.
     if Kine.mayHaveSent(error), let list = try? await etcd.memberList(MemberListRequest()),
       Kine.isListed(in: list.members)
     {

@@ -23,10 +23,10 @@ extension Invocation {
     throw Retry(invocation: corrected)
   }
 
-  /// Overwrites the key if it exists, and otherwise checks its name for mistakes, in a single transaction. Does nothing
-  /// unless the check of the name is still pending.
+  /// Makes the postponed check of a `put`'s key name, if there is one. A single transaction overwrites the key if it
+  /// exists, and otherwise counts the keys with similar names, which the check needs.
   ///
-  /// - Parameter request: nil to check only.
+  /// - Parameter request: the put; nil to check the name without writing.
   /// - Returns: nil if the key has yet to be written.
   package func overwriteOrCheckName(with request: PutRequest?) async throws -> PutResponse? {
     guard isFirstNameUnchecked else { return nil }
@@ -70,9 +70,9 @@ extension Invocation {
     let parameter = command.parameter(at: index)
     let word = words[index]
     let selectsSeveral = isPattern(at: index) || flags[Scope.prefix] || flags[Scope.directory]
-    let mayBeWidened = parameter.use != .readsOne && !selectsSeveral
+    let mayBeWidened = parameter.use != .readsOne && !selectsSeveral  // From one key to a directory or prefix.
     let mayBeDirectory = mayBeWidened && parameter.isKey
-    // `ls user:` stands for the keys that begin with it.
+    // A last argument that ends in a separator, as in `ls user:`, may stand for the keys that begin with it.
     let endsInSeparator = ":.-_".utf8.contains(word.bytes.last ?? 0)
     let mayBePrefix = mayBeWidened && parameter.kind == .directory && index == words.count - 1 && endsInSeparator
     let uncounted = evidence(at: index, asPrefix: mayBePrefix)
@@ -125,7 +125,7 @@ extension Invocation {
     inform("this prefix includes \(outside) outside \(Quoting.name(directory)); add the slash for only that directory")
   }
 
-  /// Before a write, throws if the name lacks its leading slash, and asks for confirmation if it names a directory.
+  /// Throws if the name to write lacks its leading slash. Asks before creating a key that is named like a directory.
   func checkWrittenName(at index: Int, for use: Parameter.KeyUse, _ known: NameEvidence? = nil) async throws {
     var evidence = known ?? evidence(at: index)
     let mayAsk = use == .creates && asksForConfirmation && !flags[DryRun.flag]

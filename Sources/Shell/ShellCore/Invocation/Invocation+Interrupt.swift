@@ -40,10 +40,10 @@ extension Invocation {
 
   /// Runs `body` without a pager until Ctrl-C or SIGTERM cancels it.
   ///
-  /// A single command that is interrupted this way exits successfully, unless `body` throws a ``ShellError``.
+  /// `etch COMMAND` exits successfully after such an interruption, unless `body` throws a ``ShellError``.
   package func untilInterrupted(_ body: @escaping @Sendable () async throws -> Void) async throws {
     console.flush()
-    if session.conventions.survivesInterrupts { return try await body() }
+    if session.conventions.survivesInterrupts { return try await body() }  // The prompt handles Ctrl-C itself.
     let canceller = TaskCanceller<Void, any Error>()
     let stop: @Sendable (Int32) -> Void = { [session] number in
       if session.mode == .script { session.script.halt(because: .interrupted(by: number)) }

@@ -8,7 +8,7 @@ extension Invocation {
   /// The beginning of all keys that an argument stands for: a directory with its slash, a prefix as it is, or the text
   /// before a pattern's first wildcard.
   package func prefix(at index: Int) -> Data {
-    if let pattern = patterns[index]?.patterns.last { return pattern.head }
+    if let pattern = patterns[index]?.patterns.last { return pattern.head }  // The last is the pattern as typed.
     let isPrefix = flags[Scope.prefix] || command.parameter(at: index).isPrefix
     return isPrefix ? directory(at: index) : DirectoryPath.prefix(of: directory(at: index))
   }
@@ -44,7 +44,8 @@ extension Invocation {
     return viewpoint.key(Array(name)) == Array(key) ? Data(name) : key
   }
 
-  /// The times of revisions, for a column with the age of each key. Nil in scripts, or if no time is known.
+  /// The times of revisions, for a column with the age of each key. Nil in scripts, in formats other than simple and
+  /// table, and if no time is known.
   package var knownAges: RevisionTimes? {
     guard personTypesAndReads, format == .simple || format == .table else { return nil }
     let times = session.revisionTimes
@@ -102,7 +103,7 @@ extension Invocation {
     return revision
   }
 
-  /// The client for listing keys. For a person with limited permissions, it returns the readable keys and says so.
+  /// The client for listing keys. For a person with limited permissions, it lists the readable keys, with a note.
   package var listingClient: any Etcd {
     guard session.isTypedAtPrompt || personReadsResults, let user = session.node.user else { return etcd }
     return PermittedEtcd(etcd, user: user) { [console] in console.writeErrorLine($0.accessText(of: user)) }
@@ -155,6 +156,7 @@ extension CommandTable.Parsed {
     let end = runsProgram ? leadingWordCount : words.count
     return words.enumerated().map { index, word in
       guard index < end else { return word }
+      // Don't resolve a here-document that takes the place of a repeated last parameter.
       let isTrailingDocument =
         word.origin == .hereDocument && index >= command.parameters.count - 1 && command.maximumWords == .max
       if isTrailingDocument { return word }

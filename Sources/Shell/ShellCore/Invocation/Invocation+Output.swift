@@ -15,8 +15,8 @@ extension Invocation {
   package func show(_ output: CommandOutput, part: RangePart = .whole) async throws(ShellError) {
     var writer = outputWriter
     if writer.dependsOnRelease(output) { writer.release = await serverRelease }
-    willPrint(output.keyValues)
-    console.result?.take(output, in: format)
+    willPrint(output.keyValues)  // Tracks secrets in redirected output.
+    console.result?.take(output, in: format)  // Lets `let` capture an ID or revision from the response.
     guard typedPipeline != nil else { return try write(output, part: part, by: writer) }
     try write(adaptedToPipe(output), part: part, by: writer)
   }
@@ -88,7 +88,7 @@ extension Invocation {
     }
   }
 
-  /// True if reports are printed as JSON. In etcdctl mode, `-w json` applies only to lines and differences.
+  /// True if reports are printed as JSON. For `-w json` in etcdctl mode, that depends on the kind of output.
   package var printsFields: Bool {
     switch format {
     case .ndjson: true

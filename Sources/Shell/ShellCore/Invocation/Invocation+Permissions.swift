@@ -28,7 +28,7 @@ extension Invocation {
     return (try? await etcd.range(RangeRequest(range) { $0.countOnly = true })) != nil
   }
 
-  /// True if the user may write below this name, but has no permission for the key of the same name.
+  /// True if the user may write the keys in the directory `name/`, but may neither read nor write the key `name`.
   package func mayWriteOnlyBelow(_ name: Data) async -> Bool {
     guard let user = session.node.user, await !canRead(KeyRange(key: name)),
       let writable = try? await etcd.writableRanges(of: user)

@@ -5,7 +5,7 @@ import ShellOutput
 import StoredValues
 
 // Adapts output to the first program of a pipeline typed at the prompt. Text tools get Kubernetes objects as YAML. JSON
-// tools get them as JSON, and values without keys. Other programs may copy a value, so they get the stored bytes.
+// tools get them as JSON, and get no key lines. Other programs may copy a value, so they get the stored bytes.
 extension Invocation {
   private enum PipeReader { case json, text }
 
@@ -64,7 +64,7 @@ extension Invocation {
     guard let pipeReader, format == .simple else { return output }
     func adapt(_ kv: inout KeyValue) { kv.value = pipedValue(kv.value) ?? kv.value }
     switch output {
-    case .range(var response, let valueOnly, false):
+    case .range(var response, let valueOnly, false):  // `false` is `keysOnly`.
       for index in response.kvs.indices { adapt(&response.kvs[index]) }
       return .range(response, valueOnly: valueOnly || pipeReader == .json)
     case .watch(var response, let linePrefix):

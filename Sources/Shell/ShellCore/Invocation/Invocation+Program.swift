@@ -4,8 +4,7 @@ import ShellTerminal
 
 extension Invocation {
   /// Runs an external program, sends its output where the command's output goes, and returns its exit status.
-  ///
-  /// - Parameter owner: defaults to ``Session/programOwner``.
+  /// The `owner` defaults to ``Session/programOwner``.
   package func run(
     _ program: [String], adding variables: [(String, String)], policy: ChildProcess.StopPolicy = .standard,
     for owner: ChildProcess.Owner? = nil

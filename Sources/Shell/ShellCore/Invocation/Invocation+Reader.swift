@@ -48,7 +48,7 @@ extension Invocation {
     console.writeLine(sentence)
   }
 
-  /// Prints stored bytes as they are for a program. A person gets them escaped, and in this style.
+  /// Prints stored bytes as they are for a program. For a person, they are escaped and painted in `style`.
   package func writeLine(_ bytes: Data, after sign: String, style: String?) {
     guard personReadsResults else { return console.writeLine(bytes, after: sign) }
     let line = sign + Quoting.pastable(bytes)

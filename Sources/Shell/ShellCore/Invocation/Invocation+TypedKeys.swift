@@ -10,8 +10,11 @@ import ShellLanguage
 //     '/app/*'      that key        that key     that key       that key
 //     /app/*/x      the matches     one match    the matches    is refused
 //     /app/         the directory   -            -              -
+//
+// At the prompt, an unquoted name is also checked for mistakes, such as a missing leading slash. If a parameter is
+// "tried as typed", that check is postponed: the command sends the name, and checks it only if the key is missing.
 extension Invocation {
-  /// - Parameter isNested: true in a transaction, which can't be sent a second time with another name.
+  /// - Parameter isNested: true in a transaction. It can't be retried with a corrected name, so no check is postponed.
   func resolvingTypedKeys(isNested: Bool) async throws -> Invocation {
     if specifiesKeyRange || command.flags.contains(where: { $0.makesKeysLiteral && isGiven($0) }) { return self }
     var invocation = self
@@ -30,7 +33,7 @@ extension Invocation {
     -> Invocation
   {
     guard use != .literal, index < words.count, !words[index].bytes.isEmpty else { return self }
-    guard session.expandsPatterns else {
+    guard session.expandsPatterns else {  // The name is literal, so only point out a likely mistake.
       if words[index].hasActiveWildcard, !session.settings.isEtcdctlLine {
         try await noteLiteralWildcard(at: index, for: use)
       } else if waitsForLiteralDirectory {
@@ -49,10 +52,10 @@ extension Invocation {
       try checkPattern(word, for: use)
       invocation.usePattern(at: index)
       if session.isTypedAtPrompt { await informOfKey(namedLikePattern: word, as: parameter) }
-    } else if use == .names, session.isTypedAtPrompt, endsInUnquotedSlash {
+    } else if use == .names, session.isTypedAtPrompt, endsInUnquotedSlash {  // An exact name, such as a lock's.
       try explainFinalSlash(of: word, as: parameter)
     } else if use == .reads, parameter.isKey, !parameter.isPrefix, !flags[Scope.prefix], !needsExactKey {
-      if endsInUnquotedSlash { invocation.flags.switchOn(Scope.directory.flag, word: word) }
+      if endsInUnquotedSlash { invocation.flags.switchOn(Scope.directory.flag, word: word) }  // As if with `-r`.
     }
     if session.isTypedAtPrompt, word.isBare, !needsExactKey {
       if isTriedAsTyped {
@@ -64,7 +67,7 @@ extension Invocation {
       }
     }
     if use == .readsOne, invocation.isPattern(at: index) { try await invocation.useOnlyMatch(at: index) }
-    // A destination that `mkdir` has declared is a directory, even though it has no keys yet.
+    // When one key is copied or moved, a destination that `mkdir` has declared is a directory, even without keys.
     if use == .receives, !selectsMany, session.declaredDirectories.contains(DirectoryPath.prefix(of: word.data)) {
       invocation.words[index].bytes = Array(DirectoryPath.prefix(of: word.data))
     }
@@ -121,13 +124,15 @@ extension Invocation {
     let text = patternText(at: index)
     var filter = KeyFilter(patterns: [pattern(text)])
     if filter.patterns[0].head.isEmpty {
-      // At the top level, `*` also matches `/*`, as `ls` shows both. Changes exclude `/*`, to keep `rm -r *` safe.
+      // A pattern that begins with a wildcard also matches after a leading slash, as `ls` shows both `a` and `/a`. A
+      // command that changes keys excludes the keys with that slash again, to keep `rm -r *` safe.
       if command.parameter(at: index).use == .changes { filter.exclusions = [KeyPattern([DirectoryPath.separator])] }
       filter.patterns.insert(pattern([DirectoryPath.separator] + text), at: 0)
     }
     patterns[index] = filter
   }
 
+  /// Replaces a pattern by the one key or directory that it matches. Throws if there are several matches, or none.
   private mutating func useOnlyMatch(at index: Int) async throws {
     let word = words[index]
     let filter = filter(at: index)

@@ -29,7 +29,6 @@ package struct Invocation: Arguments, Sendable {
   package internal(set) var flags: FlagValues
   /// The filters of the arguments that are patterns, by position.
   var patterns: [Int: KeyFilter] = [:]
-  /// Nil without `--exclude`.
   var exclusions: Exclusions?
   /// True if the check for a mistyped first key is postponed until that key turns out to be missing.
   var isFirstNameUnchecked = false
@@ -110,7 +109,7 @@ package struct Invocation: Arguments, Sendable {
     return invocation
   }
 
-  /// True if the command has put a key without learning what it replaced.
+  /// True if the command has put a key without receiving the previous value.
   package var hasWrittenBlindly: Bool {
     guard let write = (etcd as? WriteRecorder)?.write else { return false }
     return write.commits.contains { $0.replaced == nil }
@@ -135,8 +134,7 @@ package struct Invocation: Arguments, Sendable {
   package subscript(flag: TypedFlag<Bool>) -> Bool { given(flag) ?? flag.fallback }
   package subscript(flag: TypedFlag<Int64>) -> Int64 { given(flag) ?? flag.fallback }
 
-  /// The word at `index` as a directory, or the session's directory if there is no such word. Its parameter must be of
-  /// kind `directory`.
+  /// The key or directory argument at `index`, or the session's directory if that argument was omitted.
   package func directory(at index: Int) -> Data {
     Data(index < words.count ? words[index].bytes : viewpoint.directory)
   }

@@ -3,7 +3,7 @@ import Keyspace
 import ShellFlags
 import ShellLanguage
 
-/// How the first words name keys, by the rules that etcdctl's `get` and `del` share.
+/// How a command's first two arguments select keys, by the rules that etcdctl's `get` and `del` share.
 package enum KeyScope: Sendable {
   case key
   case prefix

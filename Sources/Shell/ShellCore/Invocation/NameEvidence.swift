@@ -6,8 +6,8 @@ struct NameEvidence {
   private static let slash = Data([DirectoryPath.separator])
 
   let name: Data
-  let isPrefix: Bool
-  let mayLackSlash: Bool
+  let isPrefix: Bool  // True if the command selects all keys that begin with the name.
+  let mayLackSlash: Bool  // True if the name was typed at the top level without a leading slash.
   /// The number of keys in each of ``ranges``; nil where the user has no read permission.
   var counts: [Int64?] = []
 
@@ -24,7 +24,7 @@ struct NameEvidence {
 
   func count(in range: KeyRange) -> Int64? { ranges.firstIndex(of: range).flatMap { counts[$0] } }
 
-  /// True if the name exists only with a slash before it. For a new key, its outermost directory decides.
+  /// True if the name exists only with a leading slash. If it exists in neither form, its outermost directory decides.
   var lacksLeadingSlash: Bool {
     guard mayLackSlash, !exists(name) else { return false }
     return exists(Self.slash + name) || (exists(Self.slash + outermost) && !exists(outermost))
@@ -37,7 +37,7 @@ struct NameEvidence {
     return exactCount == 0 && directoryCount > 0
   }
 
-  /// True if keys begin with the name, although no key or directory has it.
+  /// True if keys begin with the name, but no key or directory has exactly that name.
   var isOnlyPrefix: Bool {
     let keyAndDirectoryCounts = counts.prefix(2)
     return keyAndDirectoryCounts.allSatisfy { $0 == 0 } && (count(in: KeyRange(prefix: name)) ?? 0) > 0

@@ -1,7 +1,7 @@
 import EtcdAPI
 import Synchronization
 
-/// The release of etcd that the server runs, for one invocation of a command. Asked for once, when it is needed.
+/// The release of etcd that the server runs, requested on first use and cached for one invocation of a command.
 final class ServerRelease: Sendable {
   private let known = Mutex<MinorVersion?>(nil)
 

@@ -13,9 +13,9 @@ package struct KubernetesClock {
   private static let leases = KeyRange(prefix: prefix + Data("leases/".utf8))
 
   private let etcd: any Etcd
-  /// The lease that was renewed last.
+  /// The key of the most recently renewed Lease, whose history serves as the clock.
   private let key: Data
-  private let newest: Int64
+  private let newest: Int64  // The cluster's current revision.
 
   /// Nil if the cluster has no such leases.
   package init?(of etcd: any Etcd) async {

@@ -4,8 +4,8 @@ import Keyspace
 import ShellLanguage
 import StoredValues
 
-/// A Kubernetes object that is marked for deletion. Kubernetes sets the mark some revisions before it deletes the key,
-/// and deletes the object again if that version is brought back.
+/// A Kubernetes object that is marked for deletion with a `deletionTimestamp`. Kubernetes sets this mark some revisions
+/// before it deletes the key, and deletes the object again if a marked version is restored.
 package struct PendingDeletion: Sendable {
   private static let namespaces = KeyRange(prefix: KubernetesClock.prefix + Data("namespaces/".utf8))
 

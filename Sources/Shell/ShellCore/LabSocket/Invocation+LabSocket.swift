@@ -40,7 +40,7 @@ extension Invocation {
         }
       }
     } onCancel: {
-      shutdown(socket, Int32(SHUT_RD))
+      shutdown(socket, Int32(SHUT_RD))  // Ends the thread's blocking read.
     }
   }
 }

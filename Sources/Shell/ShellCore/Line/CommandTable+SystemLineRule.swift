@@ -30,7 +30,7 @@ extension CommandTable {
 }
 
 extension Session {
-  /// The table's rule, with the aliases and variables that this session has when a line is read.
+  /// The rule for where `!` starts a system shell line. It uses the session's aliases and variables as they change.
   package var systemLineRule: SystemLineRule {
     // Weak, because the session may own the reader that keeps this rule.
     SystemLineRule { [weak self] words in

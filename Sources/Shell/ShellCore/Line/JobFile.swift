@@ -2,7 +2,7 @@ import Platform
 import ShellLanguage
 import ShellTerminal
 
-/// The output file of a job, as in `watch /app/ > FILE &`. It bypasses `sh`, which Ctrl-C would kill.
+/// The output file of a job, as in `watch /app/ > FILE &`. etch writes it itself, as Ctrl-C would kill an `sh`.
 final class JobFile: Console.Sink {
   private let path: String
   private let descriptor: Int32
@@ -11,7 +11,8 @@ final class JobFile: Console.Sink {
 
   /// Opens the file for the next job.
   init(_ path: String, after sign: Word, in session: Session) throws(ShellError) {
-    // Require descriptors for the file, Dispatch's timer, and its thread monitor, which crashes without one on Linux.
+    // Require three free descriptors: for the file, for Dispatch's timer, and for Dispatch's thread monitor, which
+    // crashes on Linux if it gets none.
     do { try requireDescriptors(3) } catch { throw Self.failure(writing: path, error.code) }
     // Without O_NONBLOCK, this would wait for the reader of a named pipe.
     let flags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK

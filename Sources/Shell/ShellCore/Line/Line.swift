@@ -10,8 +10,7 @@ import ShellLanguage
 ///         inner  ls -l /app/prod
 ///           redirection  | wc -l
 package struct Line: Sendable {
-  /// The statement as it was typed.
-  package let statement: Statement
+  package let statement: Statement  // As it was typed.
   /// The outermost command, or the first error.
   package let command: Result<CommandTable.Parsed, ShellError>
   /// The number of words in the pipe or redirection, including its operator. Known even if the line has an error.
@@ -23,7 +22,7 @@ package struct Line: Sendable {
   /// The words with the alias and the variables replaced, as far as they were read.
   let words: [Word]
 
-  /// Reads a statement. Without variables, a `$` is an ordinary character.
+  /// Parses a statement. If `variables` are not in use, a `$` is an ordinary character.
   package init(
     _ statement: Statement, _ table: CommandTable, _ settings: Settings, _ variables: Variables = Variables()
   ) {
@@ -35,6 +34,7 @@ package struct Line: Sendable {
       tailWordCount = reader.tailWordCount ?? 0
     } catch {
       command = .failure(error)
+      // If the error came before the operator was found, count from the first word that looks like an operator.
       tailWordCount = reader.tailWordCount ?? statement.words.dropFirst().drop(while: { $0.sign == nil }).count
     }
     self.statement = statement
@@ -72,7 +72,7 @@ package struct Line: Sendable {
     isVariableMissing || warnings.contains { $0.problem == error }
   }
 
-  /// The error without the line's secrets.
+  /// Returns the error with any secrets from this line masked.
   package func masked(_ error: any Error, in session: Session) -> any Error {
     let hasShowSecretsFlag = words.prefix { $0.text != "--" }.contains {
       $0.looksLikeFlag && $0.text == "--\(GlobalFlags.showSecrets.flag.name)"
@@ -85,7 +85,7 @@ package struct Line: Sendable {
 extension CommandTable.Parsed {
   /// The command and those that it runs, from the outside in: `time put /a 1`, `put /a 1`.
   package var layers: [CommandTable.Parsed] {
-    guard command.syntax != .quotation, let inner else { return [self] }
+    guard command.syntax != .quotation, let inner else { return [self] }  // `explain` doesn't run its command.
     return [self] + inner.layers
   }
 

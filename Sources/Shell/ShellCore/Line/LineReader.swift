@@ -2,7 +2,8 @@ import EtcdAPI
 import ShellFlags
 import ShellLanguage
 
-/// Reads a statement from left to right: aliases, variables, wrappers, the command's words, and the operator.
+/// Reads a statement from left to right: aliases, variables, wrappers (commands such as `time` that take an inner
+/// command), the command's arguments, and the operator that begins a pipe or redirection.
 struct LineReader {
   let table: CommandTable
   let settings: Settings
@@ -11,14 +12,14 @@ struct LineReader {
   private(set) var words: [Word]
   /// The number of leading words whose variables have been replaced.
   private var expandedCount = 0
-  private(set) var tailWordCount: Int?
+  private(set) var tailWordCount: Int?  // The number of words from the operator on; nil until it is known.
   private(set) var assignedName: String?
   private(set) var isVariableMissing = false
   var warnings: [Warning] = []
 
   /// Wrappers are parsed recursively, so unlimited nesting could overflow the stack.
   private static let depthLimit = 64
-  /// `NAME` and `=`.
+  /// The number of words between `let` and its command: `NAME` and `=`.
   static let assignmentWordCount = 2
 
   init(_ statement: Statement, _ table: CommandTable, _ settings: Settings, _ variables: Variables) {
@@ -39,7 +40,7 @@ struct LineReader {
     let alias = try expandAlias(at: start)
     var parsed = try expandedCommand(from: start, depth: depth)
     if let alias {
-      // Keep the command as it was written with the alias, without any wrappers before it.
+      // Record the command as it was typed with the alias, but without the wrappers before it.
       var aliasUse = Statement(words: [alias] + words.suffix(argumentCount), tail: statement.tail)
       let wrapperWordCount = statement.words.count - aliasUse.words.count
       aliasUse.tail?.index -= wrapperWordCount
@@ -62,11 +63,12 @@ struct LineReader {
   private mutating func readHead(in range: Range<Int>) throws(ShellError) -> CommandTable.Head {
     let start = range.lowerBound
     var end = start
-    // One word at a time, because the command decides how the variables in its arguments are expanded.
+    // Expand one word at a time until the name is complete, because the command decides how its arguments expand.
     repeat {
       end += 1
       try expandVariables(upTo: end, for: nil)
     } while end < range.upperBound && words[end].sign == nil && !table.endsInName(words[start..<end])
+    // Unless the first word is the whole name, pass every word up to the operator, and let the table find the name.
     if end > start + 1 { end = min(nextOperator(from: end), range.upperBound) }
     return try table.head(of: words[start..<end])
   }
@@ -196,7 +198,7 @@ struct LineReader {
     -> CommandTable.Parsed
   {
     try expandVariables(upTo: innerStart, for: head.parsed.command)
-    // Only the inner command's first word is passed, as a placeholder: an alias may still change its words.
+    // Parse the wrapper with the inner command's first word as a placeholder, as an alias may still change its words.
     var parsed = try table.parse(words[head.end...innerStart], after: head)
     if parsed.command.syntax == .comparisons, parsed.words.count > 1 {
       throw .badArguments(
@@ -301,7 +303,7 @@ struct LineReader {
     let sign = words[index]
     let rest = words[(index + 1)...]
     let kind = sign.sign!
-    // Allow a background job only a plain file name, because etch opens that file itself, without a system shell.
+    // A background job may only write to a plain file name, because etch opens that file without a system shell.
     let isPlainFile =
       rest.count == 1 && !rest.contains { $0.origin == .bare && $0.text.contains(where: "`(*?;|&".contains) }
     if statement.isBackground, kind == .pipe || kind == .read || !isPlainFile {
@@ -309,6 +311,7 @@ struct LineReader {
         "a command with a pipe or redirection cannot run in the background",
         remedy: "remove the trailing &; a job can only write to a file, as in `watch KEY > FILE &`", at: sign)
     }
+    // Refuse expansions such as `$(date)`. `$'…'` is allowed, because it is only a form of quoting.
     if statement.isBackground, BashText(rest).expansions.contains(where: { !$0.hasPrefix("$'") }) {
       throw .badArguments(
         "the file name of a background job can expand only ~ and $NAME",
@@ -343,6 +346,7 @@ struct LineReader {
 
   /// The rest of the line, for the system shell.
   private func text(afterOperatorAt index: Int) throws(ShellError) -> String {
+    // Use the typed text if the tokenizer kept it for this operator. Count from the end, as an alias may add words.
     if let tail = statement.tail, statement.words.count - tail.index == words.count - index {
       return String(decoding: tail.text, as: UTF8.self)
     }
@@ -372,7 +376,8 @@ struct LineReader {
 
   private mutating func expandVariables(in word: inout Word, at index: Int, for command: Command?) throws(ShellError) {
     lint(wordAt: index, of: command)
-    // A here-document of requests is expanded later, word by word, so that a variable's value cannot add a word.
+    // Strict mode also expands variables in JSON and here-documents. A transaction's here-document is left for later,
+    // when it is expanded word by word, so that a variable's value cannot add a word.
     if settings.isStrict, word.origin != .hereDocument || command?.syntax != .requests {
       word.enableTemplateVariables()
     } else if word.template == .jsonWithBareVariables {
@@ -390,10 +395,10 @@ struct LineReader {
 }
 
 extension Command {
-  /// True if the command's word is a line for the system shell.
+  /// True if the command's argument is a line for the system shell.
   package var runsSystemLine: Bool { syntax == .literal && effects.contains(.runsPrograms) }
 
-  /// For a flag that a command follows, such as `--fails`: 2 if its value is a separate word, else 1. Otherwise nil.
+  /// The number of words (1 or 2) in a flag that precedes an inner command, such as `--fails`; nil for other words.
   fileprivate func wordCount(ofFlagBeforeCommand word: Word) -> Int? {
     let name = word.text.prefix { $0 != "=" }
     guard word.looksLikeFlag, let flag = flags.first(where: { $0.role == .command && name == "--\($0.name)" }) else {

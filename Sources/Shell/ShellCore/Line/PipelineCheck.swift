@@ -5,7 +5,8 @@ import Platform
 /// `pipefail` is no substitute: not every `sh` has it, and it also fails for `grep` without a match and for `| head`.
 struct PipelineCheck: Sendable {
   let text: String
-  /// Holds a marker file for each reader that may exit early, such as `head`. The file is emptied when it exits.
+  /// Holds a marker file for each "reader": a program such as `head` that may exit before it has read all its input.
+  /// The reader's file is emptied when it exits.
   private let directory: String?
   private let markerFiles: Set<String>
 
@@ -43,11 +44,11 @@ struct PipelineCheck: Sendable {
         let reader = range.upperBound + beforeReader.utf8.count
         directory = directory ?? UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")
         if let directory, outline.readerStarts.contains(reader) { markers[reader] = "\(directory)/\(reader)" }
-        // Without a file, the reader is assumed to have exited.
+        // Without a marker file, use /dev/null. It is always empty, so the reader is assumed to have exited.
         marker = Self.quoted(markers[reader] ?? "/dev/null")
         opening += "etch_mark \(marker); "
       }
-      let name = command.firstMatch(of: /[\w.\/-]+(?=[\s)]|$)/)?.output ?? "a program"
+      let name = command.firstMatch(of: /[\w.\/-]+(?=[\s)]|$)/)?.output ?? "a program"  // For the message.
       let allowed = Self.noMatchStatuses(of: command, followedBy: rest)
       insertions[range.lowerBound, default: ""] += opening
       insertions[range.upperBound, default: ""] += " || etch_check $? '\(name)' '\(allowed)' \(marker); } "
@@ -69,7 +70,7 @@ struct PipelineCheck: Sendable {
 
   /// The exit statuses, separated by spaces, with which a command reports an empty result rather than a failure.
   private static func noMatchStatuses(of command: String, followedBy rest: String) -> String {
-    // A pattern without matches is an empty list, which is valid input for counting or looping.
+    // `ls PATTERN` exits with 1 or 2 if nothing matches, but an empty list is valid input for counting or looping.
     let listsPattern = command.contains(/^\s*ls\s.*[*?]/)
     if listsPattern, rest.contains(/^[^;&]*\|\s*(wc|xargs|while)\b/) { return "1 2" }
     // These programs exit with 1 for "no match" or "false", which xargs turns into 123. `$PROGRAM` may be one of them.

@@ -78,8 +78,8 @@ package final class Redirection: Sendable {
     session.console.flush()
     session.console.lendTerminal()
     defer { session.console.takeTerminalBack() }
-    // If a program such as `head` exits first, the command is cancelled at its next output, as with SIGPIPE, unless it
-    // changes the cluster. A watch is cancelled at once, since its next event may never come.
+    // If a program such as `head` exits first, cancel the command at its next output, as SIGPIPE would, unless it
+    // changes the cluster or runs a finite script. Cancel a watch at once, since its next event may never come.
     let canceller = TaskCanceller<Void, any Error>()
     let isEndless = effects.contains(.keepsRunning)
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
@@ -94,7 +94,7 @@ package final class Redirection: Sendable {
     // The program normally starts at the first output, so that an early failure leaves the file unchanged.
     if isWaiting { _ = sink.program }  // Start it now, because the first output may take long.
     let replacedFile = line.files(with: session.variables, onlyReplaced: true).last
-    var spool: OutputSpool?
+    var spool: OutputSpool?  // Holds a copy of keys until it is complete, so that a failure leaves the file intact.
     if let replacedFile, line.isFileRedirection, effects.onlyCopiesKeys {
       spool = OutputSpool(replacing: replacedFile, errors: session.console)
       // No program runs while the output is spooled, so the command can show its progress on the terminal.
@@ -141,7 +141,7 @@ package final class Redirection: Sendable {
 }
 
 extension Effects {
-  /// True for a write or a transaction. False for a program or script, which might create the output's directory.
+  /// True for a write or a transaction. False for a program or script, which might create the output file's directory.
   fileprivate var onlyChangesCluster: Bool {
     let isTransaction = contains([.runsLines, .readsKeys])
     return (writes || isTransaction) && !contains(.runsPrograms)
@@ -227,7 +227,7 @@ private final class ProgramOutput: Console.Sink {
 
   /// - Parameters:
   ///   - holdsErrors: true if errors can wait until the program has left the terminal.
-  ///   - onExit: called when the program ends, and for output that comes after that.
+  ///   - onExit: called when the program ends, and again, with `true`, for each output that comes later.
   init(
     errors: Console, holdsErrors: Bool,
     start: @escaping @Sendable (_ onExit: @escaping @Sendable () -> Void) -> Pager,

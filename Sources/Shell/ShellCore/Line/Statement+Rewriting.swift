@@ -58,7 +58,7 @@ extension Statement {
 }
 
 extension Word {
-  /// Joins words with spaces. Returns nil if one is a here-document, or has lost quotes that were meant literally.
+  /// Joins words with spaces. Nil if a word is a here-document, or has lost quotes that were probably meant to stay.
   package init?(joining words: ArraySlice<Word>) {
     guard words.allSatisfy({ $0.sourceIfLossy == nil && $0.origin != .hereDocument }) else { return nil }
     if words.count == 1 {

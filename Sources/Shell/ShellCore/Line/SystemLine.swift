@@ -16,16 +16,14 @@ package struct SystemLine: Sendable {
     outline = SystemLineOutline(text)
   }
 
-  /// The line that puts its input into a file.
+  /// Creates the line for `> FILE` or `>> FILE`, which copies its standard input to that file.
   init(_ sign: Statement.Tail.Operator, file text: String) {
     // `command -p` finds `cat` even if the script has set a variable named PATH.
     self.init("command -p cat \(sign.rawValue) \(text)")
     isFileRedirection = true
   }
 
-  /// The files that the line writes by `>` and `>>`.
-  ///
-  /// - Parameter onlyReplaced: leaves out those after `>>`.
+  /// The files that the line writes with `>` and, unless `onlyReplaced` is true, with `>>`. Devices are left out.
   func files(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
     paths(with: variables, onlyReplaced: onlyReplaced).filter { !$0.hasPrefix("/dev/") }
   }

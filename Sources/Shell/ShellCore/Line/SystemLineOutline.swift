@@ -2,7 +2,7 @@ import ShellLanguage
 
 /// The pipes and the written files in a line of the system shell. Text in quotes is skipped.
 struct SystemLineOutline: Sendable {
-  /// The commands whose output goes into a pipe, unless the line tests that pipe's status by `if` or `||`.
+  /// The byte ranges of the commands that write to a pipe, unless the line tests the pipeline with `if` or `||`.
   private(set) var pipedCommands: [Range<Int>] = []
   /// The positions that follow each pipe operator.
   private(set) var readerStarts: Set<Int> = []
@@ -13,7 +13,7 @@ struct SystemLineOutline: Sendable {
 
   /// The state within one pair of parentheses.
   private struct Level {
-    var listStart: Int
+    var listStart: Int  // Where the current list begins: commands joined by `|`, `&&` or `||`.
     var commandStart: Int
     /// True in the condition of an `if`, `while` or `until`, and after `!`.
     var isTested = false
@@ -25,7 +25,7 @@ struct SystemLineOutline: Sendable {
     let bytes = Array(text.utf8) + [UInt8(ascii: "\n")]
     var levels = [Level(listStart: 0, commandStart: 0)]
     var quote: UInt8?
-    var targetStart: Int?
+    var targetStart: Int?  // The position after a `>` whose file name has not ended yet.
     // Stop looking for pipes at `case`, `((`, `[[`, a function or a here-document, which would need a real parser.
     let unsupportedStart = text.firstMatch(of: /(^|[\s;(])case\s|\(\(|\(\s*\)|<<|\[\[/).map {
       text.utf8[..<$0.range.lowerBound].count
@@ -40,7 +40,7 @@ struct SystemLineOutline: Sendable {
         if byte == quote { quote = nil }
       } else if "'\"`".utf8.contains(byte) {
         quote = byte
-      } else if byte == UInt8(ascii: "#"), RequestLine.isBlank(previousByte) {
+      } else if byte == UInt8(ascii: "#"), RequestLine.isBlank(previousByte) {  // A comment ends the line.
         return
       } else if " \t\n;&|<>()".utf8.contains(byte) {
         // This delimiter ends a file name, unless it is only a blank between the `>` and the name.
@@ -82,13 +82,14 @@ struct SystemLineOutline: Sendable {
     let keywords =
       command.prefixMatch(of: /(?:\s*(?:if|elif|while|until|then|else|do|\{|!)\s)*/)?.output ?? command.prefix(0)
     var start = level.commandStart + keywords.utf8.count
-    var openers = keywords
+    var openers = keywords  // The part of the command that may open blocks.
     if let loop = command[keywords.endIndex...].prefixMatch(of: /\s*for\s/) {
       openers = command[..<loop.range.upperBound]
     }
     for opening in openers.matches(of: /(?:^|\s)(?:if|while|until|for|\{)(?=\s)/) {
       level.blockStarts.append(level.commandStart + command.utf8[..<opening.range.lowerBound].count)
     }
+    // After `done`, `fi` or `}`, the piped command is the whole block that ends here.
     if command.contains(/^\s*(done|fi|\})(\s|$)/) { start = level.blockStarts.popLast() ?? index }
     if !keywords.isEmpty { level.isTested = keywords.contains(/if|while|until|!/) }
     let separator = bytes[index]
@@ -100,7 +101,7 @@ struct SystemLineOutline: Sendable {
       readerStarts.insert(index + 1)
       // Skip a program with `2>/dev/null`, because the user expects it to fail.
       if !level.isTested, start < index, !command.contains(/2>\s*\/dev\/null/) { pipedCommands.append(start..<index) }
-    } else if !isDoubled {
+    } else if !isDoubled {  // A single `;` or `&` ends the list, and with it the effect of `!`.
       level.listStart = index + 1
       if keywords.contains("!") { level.isTested = false }
     }

@@ -12,7 +12,7 @@ extension Warning {
 }
 
 extension Session {
-  /// Expands the variables in a word of a command's input lines. Outside strict mode, only warns about them.
+  /// Expands the variables in a word that a command has read as input. Outside strict mode, only warns about them.
   package func expandingVariables(in word: Word) throws(ShellError) -> Word {
     var word = word
     if settings.isStrict {
@@ -51,7 +51,7 @@ extension LineReader {
     var isSecret: Bool {
       SecretFinder(table: table).secrets(in: words.map { Word($0.bytes) }).contains { $0.index == index }
     }
-    let isComparison = index > 0 && words[index - 1].bytes.last == UInt8(ascii: ")")
+    let isComparison = index > 0 && words[index - 1].bytes.last == UInt8(ascii: ")")  // As in `mod(/a) >3`.
     let takesNodeGroups = command?.parameters.contains { $0.kind == .nodeGroups } == true
     if !isComparison, !takesNodeGroups, let warning = Warning(attachedOperatorIn: word, isSecret: isSecret) {
       return warning
@@ -102,7 +102,7 @@ extension Warning {
   }
 
   /// A warning for an operator inside a name: `get /a|jq .port`, `put /a< FILE`. Keys may contain `|`, `<` or `>`, so
-  /// a key gets the warning only if another argument follows it.
+  /// a key gets the warning only if an argument follows, and the key ends in the operator or would begin a range.
   fileprivate init?(embeddedOperatorIn parsed: CommandTable.Parsed, at index: Int) {
     let word = parsed.words[index]
     let parameters = parsed.command.parameters
@@ -117,7 +117,7 @@ extension Warning {
     let isFollowed = index + 1 < parsed.words.count
     let endsInOperator = word.bytes[offset...].allSatisfy { $0 == word.bytes[offset] }
     let next = parameters.dropFirst(index + 1).first
-    // In `get /a|jq .port`, `.port` would be read as the end of a range. `get a|1 a|9` is a real range.
+    // In `get /a|jq .port`, `.port` would be read as the end of a range. If the end has a `|` too, the range is real.
     let makesRange =
       sign == "|" && next?.isOptional == true && next?.isKey == true
       && !parsed.words.last!.bytes.contains(word.bytes[offset])
@@ -154,7 +154,7 @@ extension Warning {
     let known = variables.values
     let definedName = opened.references.map(\.name).first { known[$0] != nil || getenv($0) != nil }
     if word.template != nil {
-      // Warn only about a defined variable, because JSON and configuration files have their own uses for `$`.
+      // In JSON or a here-document, warn only about a defined variable, because such texts have their own uses for `$`.
       guard let name = definedName else { return nil }
       let quotingAdvice = word.origin == .hereDocument ? "<<'EOF'" : "single quotes"
       let flags = known[name] == nil ? "--strict -v \(name)" : ":set strict on"
@@ -186,6 +186,7 @@ extension Word {
     let mayHaveOperator =
       first == UInt8(ascii: "<") || first == greater || first == UInt8(ascii: "|") || bytes[1] == greater
     guard mayHaveOperator,  // Spares most words the slow regex.
+      // Match `|`, `>`, `>>` or a `<` without a later `>` before a name or path, or else `1>`, `2>` or `&>`.
       let (_, sign) = text.prefixMatch(of: /(?:(<(?!.*>)|\||>>?)(?=[\w\/.~$&]))|[12&]>/)?.output
     else { return nil }
     return sign.map(String.init) ?? "2>"  // Also stands for `1>` and `&>`.

@@ -25,7 +25,7 @@ package struct ExternalProgram {
 }
 
 extension CommandTable.Parsed {
-  /// The programs that the line names, without those of a command that it wraps.
+  /// The external programs that this command runs or pipes to. Those of an inner command, as in `time`, are left out.
   package var externalPrograms: [ExternalProgram] {
     var programs: [ExternalProgram] = []
     if effects.contains(.runsPrograms), let start = startOfProgram {

@@ -21,7 +21,7 @@ package struct ProgramWarnings {
     for name in names.filter(Self.isAddressVariable).sorted() {
       guard let value = environmentVariable(name), !value.isEmpty else { continue }
       let endpoints = Connection.endpoints(in: value)
-      if session.isReached(at: endpoints + endpoints.map { "\($0):2379" }) { continue }
+      if session.isReached(at: endpoints + endpoints.map { "\($0):2379" }) { continue }  // A host may lack its port.
       // The warning omits the value, which may contain a password.
       try session.warn(
         Warning(
@@ -53,7 +53,7 @@ package struct ProgramWarnings {
     session.warnAfterwards(Warning(message, remedy: remedy))
   }
 
-  /// True for names such as ETCD3_HOST and APP_ETCD_ENDPOINTS. Their formats differ, so etch can't set them.
+  /// True for names such as ETCD3_HOST and APP_ETCD_ENDPOINTS. etch can't set these itself, as their formats vary.
   private static func isAddressVariable(_ name: String) -> Bool {
     let words = name.uppercased().split(separator: "_").map(String.init)
     guard words.contains(where: ["ETCD", "ETCD3", "ETCDV3"].contains), let last = words.last else { return false }

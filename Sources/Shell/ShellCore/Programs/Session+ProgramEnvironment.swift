@@ -97,7 +97,7 @@ extension Session {
     return "without --endpoints, etch and etcdctl connect to \(Connection.defaultEndpoints[0])"
   }
 
-  /// True if one of `endpoints` belongs to this session's cluster. Over SSH, its local addresses don't count.
+  /// True if one of `endpoints` belongs to this session's cluster. Over SSH, addresses local to the host don't count.
   func isReached(at endpoints: [String]) -> Bool {
     func address(_ endpoint: String) -> String {
       String(ClusterIdentity.address(endpoint)).replacing(/^(localhost|0\.0\.0\.0):/, with: "127.0.0.1:")

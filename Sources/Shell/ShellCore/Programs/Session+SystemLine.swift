@@ -25,7 +25,7 @@ extension Session {
   package func run(
     _ line: SystemLine, _ arguments: [String] = [], printingOn output: Console? = nil
   ) async throws(ShellError) -> Int32 {
-    // Each line gets a new shell, so etch itself must track `PROGRAM &` for a later `wait`.
+    // Each line gets a new shell, so in a script etch itself must track `PROGRAM &` for a later `wait`.
     if conventions.stopsOnJobFailure, output == nil, line.isWait || line.isBackground {
       if line.isWait { try await jobs.backgroundPrograms.wait() } else { try startInBackground(line) }
       return ExitStatus.success

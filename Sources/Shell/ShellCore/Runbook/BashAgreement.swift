@@ -13,7 +13,7 @@ struct BashAgreement {
     /// Names the syntax without quoting the line, which may contain a password.
     let syntax: String
     let word: Word
-    /// True for backticks, and for a variable that contains flags.
+    /// True if Bash could turn the word into flags: for backticks, and for a variable that contains flags.
     var mayHideFlags = false
     /// How to correct the line. It is set if the line would not do what its author meant even in Bash.
     var remedy: String?
@@ -31,7 +31,7 @@ struct BashAgreement {
   let isStrict: Bool
 
   /// - Parameter line: the command without the name of its program.
-  /// - Returns: the first difference that deserves only a note.
+  /// - Returns: the first difference that is accepted with a note; nil if there is none.
   func check(_ line: Line) throws(Difference) -> Difference? {
     let parsed = try? line.command.get().layers.last
     let usesEtchSyntax = parsed?.hasUnquotedComparison == true && line.tailWordCount == 0
@@ -88,6 +88,7 @@ struct BashAgreement {
 
   private static func isCommand(_ expansion: String) -> Bool { expansion.hasPrefix("`") || expansion.hasPrefix("$(") }
 
+  /// Checks JSON without outer quotes. Throws for a command substitution, and returns any other difference for a note.
   private func check(json word: Word, of parsed: CommandTable.Parsed?) throws(Difference) -> Difference? {
     if let command = BashText([word]).expansions.first(where: Self.isCommand) {
       throw Self.difference(for: command, in: word)
@@ -108,7 +109,7 @@ struct BashAgreement {
   private func check(_ word: Word, of parsed: CommandTable.Parsed?) throws(Difference) -> Difference? {
     func refuse(_ syntax: String) -> Difference { Difference(syntax: syntax, word: word) }
     let text = BashText([word])
-    if let unsupported = text.expansions.first(where: { !$0.hasPrefix("$'") }) {
+    if let unsupported = text.expansions.first(where: { !$0.hasPrefix("$'") }) {  // etch supports `$'…'` quoting.
       throw Self.difference(for: unsupported, in: word)
     }
     if word.bytes.contains(0) { throw refuse("a NUL byte in an argument") }
@@ -119,6 +120,7 @@ struct BashAgreement {
     // etch expands `~/` only in the name of a file.
     if let parsed, text.hasTildeExpansion, !parsed.isFileInHomeDirectory(word) { throw refuse("`~` in this place") }
 
+    // A value with variables has more lenient rules, unless it has an unquoted wildcard or the command has `< FILE`.
     if let parsed, let argumentIndex, parsed.command.parameter(at: argumentIndex).kind == .value,
       !text.variables.isEmpty, parsed.redirection?.input == nil, !text.unquoted.contains(where: Word.isWildcard)
     {
@@ -131,7 +133,7 @@ struct BashAgreement {
     if becomesFlag || unquotedValues(in: text).contains(" --".utf8) { throw .flagInVariable(word) }
     if var difference = splitting(of: word, text, into: value) {
       if let parsed, let argumentIndex, parsed.command.parameter(at: argumentIndex).kind == .value {
-        difference.remedy = nil
+        difference.remedy = nil  // The remedy for a wildcard is about keys, and doesn't fit a value.
       }
       throw difference
     }
@@ -183,7 +185,8 @@ struct BashAgreement {
   private static func isBlank(_ byte: UInt8) -> Bool { " \t\n".utf8.contains(byte) }
 
   private func check(hereDocument word: Word, of parsed: CommandTable.Parsed?) throws(Difference) {
-    // Refuse a here-document that is not the command's input, because etch could take it for the end of a key range.
+    // A here-document must be the command's only input: not empty, and the last word after all required arguments.
+    // Otherwise etch could take it for the end of a key range.
     if var withoutDocument = parsed {
       let isLast = withoutDocument.words.popLast()?.hasPosition(of: word) == true
       guard isLast, withoutDocument.words.count >= withoutDocument.command.minimumWords,
@@ -194,7 +197,7 @@ struct BashAgreement {
     if word.quotedSource != nil { return }  // Neither shell expands anything after `<<'EOF'`.
     let text = BashText(word.bytes, isHereDocument: true)
     if let expansion = text.expansions.first { throw Self.difference(for: expansion, in: word) }
-    guard text.escaped.isDisjoint(with: "`\\\n".utf8) else {
+    guard text.escaped.isDisjoint(with: "`\\\n".utf8) else {  // Bash would remove these backslashes.
       throw Difference(syntax: "this backslash in a here-document", word: word)
     }
     guard isStrict || (text.variables.isEmpty && !text.escaped.contains(UInt8(ascii: "$"))) else {
@@ -211,7 +214,8 @@ struct BashAgreement {
     }
   }
 
-  /// Expands the word's variables. If one is not set, returns the word unchanged, and the parser reports the error.
+  /// Expands the word's variables, and throws if etch would escape a value for JSON, which Bash doesn't do. If a
+  /// variable is not set, returns the word unchanged, and the parser reports the error.
   private func expanded(_ word: Word) throws(Difference) -> Word {
     var plain = word
     plain.enableTemplateVariables()

@@ -36,7 +36,7 @@ package indirect enum LineKind: Sendable {
   package var pasted: PastedCommand? { if case .client(let pasted) = self { pasted } else { nil } }
 
   private static let clientNames = ProgramName.allCases.map { Array($0.rawValue.utf8) }
-  /// The words of a system shell that a command can follow.
+  /// The keywords of a system shell that can stand before a command.
   private static let leadingWords: Set = ["if", "elif", "then", "else", "while", "until", "do", "{", "time", "exec"]
 
   /// True for `etcdctl`, `./etch` and `$(etcdctl`, but not for `fetch`.

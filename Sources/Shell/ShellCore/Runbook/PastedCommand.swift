@@ -7,7 +7,7 @@ import ShellLanguage
 package struct PastedCommand: Sendable {
   /// The command without the program name and the connection flags.
   package private(set) var statement: Statement
-  /// The exported environment variables, and those before the program name.
+  /// The environment variables from earlier `export` lines, and from assignments before the program name.
   private(set) var environment: [String: Word]
   private(set) var connectionFlags: [(flag: Flag, value: Word)] = []
   /// A flag such as --data-dir or -f, which only a new etch process can apply.
@@ -32,7 +32,7 @@ package struct PastedCommand: Sendable {
     var command = removingConnectionFlags(from: words, of: program, table)
     isForEtcdctl = program == .etcdctl
     if isForEtcdctl { command = translatedFromEtcdctl(command, table) }
-    for flag in Flag.list(GlobalFlags.format, GlobalFlags.hex) {
+    for flag in Flag.list(GlobalFlags.format, GlobalFlags.hex) {  // Turns their ETCDCTL_ variables into flags.
       guard let value = environment[flag.variable], !value.bytes.isEmpty else { continue }
       let flagWords = flag.needsValue ? [Word("--\(flag.name)"), value] : [Word("--\(flag.name)=\(value.text)")]
       command = flagWords + command
@@ -87,7 +87,7 @@ package struct PastedCommand: Sendable {
       var flagsToRemove = GlobalFlags.connection + V2GlobalFlags.flags
       if case .argument(let command, _) = table.role(of: [], after: kept[...], Settings()) {
         flagsToKeep += command.flags
-      } else if program == .etch {
+      } else if program == .etch {  // Before the command's name, etch also takes its launch flags.
         flagsToRemove = GlobalFlags.program + flagsToRemove
       }
       guard

@@ -28,7 +28,7 @@ struct PastedConnection {
       Self.flag(forVariable: name).map { (flag: $0, value: value) }
     }
     variableNames = environment.keys.filter { Self.flag(forVariable: $0) != nil }.sorted()
-    for source in [fromEnvironment, flags] {
+    for source in [fromEnvironment, flags] {  // Flags come last, so that they override the environment.
       var values = FlagValues()
       // Drop the password, also from `USER:PASSWORD`, because the session is already logged in.
       for (flag, value) in source where flag.name != GlobalFlags.password.flag.name {
@@ -47,6 +47,7 @@ struct PastedConnection {
       sshValue = values.given(GlobalFlags.ssh)
       context = values.given(GlobalFlags.context) ?? context
     }
+    // `--ssh` without endpoints or a context selects the etcd on that host, which `retarget` does for an empty list.
     if sshValue != nil, context == nil { requested.retarget(to: requested.endpoints) }
   }
 
@@ -55,7 +56,7 @@ struct PastedConnection {
     return flags.first { $0.variable == name } ?? V2GlobalFlags.successor(ofVariable: name)
   }
 
-  /// Throws an error that says how to connect, unless the session has this connection.
+  /// Throws an error that says how to connect, unless the session already uses the requested cluster and user.
   ///
   /// - Parameter needsSameEndpoints: true for commands such as `defrag`, for which another member is no substitute.
   func verify(needsSameEndpoints: Bool) async throws {
@@ -65,7 +66,7 @@ struct PastedConnection {
       throw mismatch("a discovery domain (--discovery-srv)", run: [.system("etch \(arguments: requested.arguments())")])
     }
     if sshValue != nil, requested.sshHost != current.sshHost { throw mismatch("another SSH host", run: connectCommand) }
-    if let source = requested.localSource {
+    if let source = requested.localSource {  // `--local` must name the session's configuration and endpoints.
       let hasOtherEndpoints = requested.endpoints.isEmpty && !current.usesConfiguredEndpoints
       if source != current.localSource || hasOtherEndpoints {
         throw mismatch("another configuration", run: connectCommand)

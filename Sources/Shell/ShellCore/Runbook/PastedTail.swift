@@ -10,7 +10,7 @@ struct PastedTail {
     "shopt", "source", "trap", "umask", "unset",
   ]
 
-  let sign: Word
+  let sign: Word  // The operator with which this part begins.
   private let line: BashText
   private let text: String
 
@@ -32,7 +32,7 @@ struct PastedTail {
     let onlyRedirectionsUntilNextCommand = /(?:[\d&]?>[>&|]? ?(?:>\(.*\)|[^\s|&;<>()]++) ?)*(?:$|[|;]|&&)/
     guard text.prefixMatch(of: onlyRedirectionsUntilNextCommand) != nil else { return "an argument or input" }
     for (separator, words) in laterCommands where ["exit", "exec", "return"].contains(words[0]) {
-      // A failing `exit` is supported, because it stops the etch script too. `|| exit` passes on a failure's status.
+      // Only a failing `exit` is supported, because it stops the etch script too. A bare `exit` fails only after `||`.
       let status = words.dropFirst().first.flatMap { Int($0) }
       let isFailure = if let status { status != 0 } else { separator == "||" }
       if words[0] != "exit" || !isFailure { return "`\(words[0])`" }
@@ -47,7 +47,7 @@ struct PastedTail {
     }
   }
 
-  /// True for `> log || true`, in which `||` sees only the status of `cat`.
+  /// True if `||` follows a redirection, as in `> log || true`. It then sees the status of `cat`, not of the command.
   var handlesFailure: Bool {
     sign.sign != .pipe && laterCommands.contains { $0.separator == "||" && $0.words[0] != "exit" }
   }

@@ -2,7 +2,7 @@ import ShellLanguage
 import ShellTerminal
 import Vocabulary
 
-// A script may mix etch's own lines with those for a system shell.
+// A script may mix etch's own lines with lines that were written for a system shell, such as `etcdctl put /a 1`.
 extension Runbook {
   /// etch's commands that Bash has too, as a builtin or a standard program, but with another meaning.
   private static let conflictingCommands: Set = [
@@ -22,7 +22,7 @@ extension Runbook {
 
   /// Like ``check(_:of:)``, but also points out etch's own lines if they may have been meant for Bash.
   ///
-  /// - Returns: false if nothing is left to run.
+  /// - Returns: false for an `export` line, which the check has already applied, so that nothing is left to run.
   package mutating func admit(_ line: Line, of kind: LineKind) async throws -> Bool {
     defer { recordBlock(openedBy: line) }
     try await check(line, of: kind)
@@ -31,7 +31,7 @@ extension Runbook {
       if case .failure(let error) = line.command, let explained = explaining(error, ifMeantForBash: line) {
         throw line.masked(explained, in: session)
       }
-      if pendingNote == nil { pendingNote = noteIfBashDiffers(on: line) }
+      if pendingNote == nil { pendingNote = bashDifferenceWarning(for: line) }
     case .client(let pasted):
       hasClientLines = true
       // A syntax warning, such as for an unexpanded `$NAME`, means that Bash would differ, so it is an error here.
@@ -64,7 +64,7 @@ extension Runbook {
     return "in a script, `etch get` passes on only the value, without the key"
   }
 
-  /// Sets ``mayBeInBlock`` if a refused line, such as `if …; then`, would make the following lines conditional.
+  /// Sets ``mayBeInBlock`` if a refused line, such as `if …; then` or `… || exit`, makes later lines conditional.
   mutating func recordBlock(openedBy line: Line) {
     guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return }
     let opensBlock = ["then", "do", "in", "&&", "||"].contains(last.text) || last.bytes.last == UInt8(ascii: "{")
@@ -95,7 +95,8 @@ extension Runbook {
     return hasSpecificRemedy ? error : withGeneralRemedy(error)
   }
 
-  private func noteIfBashDiffers(on line: Line) -> Warning? {
+  /// The warning for a valid etch line that would do something else in Bash; nil for any other line.
+  private func bashDifferenceWarning(for line: Line) -> Warning? {
     guard let parsed = try? line.command.get(), let first = line.statement.words.first(where: { $0.text != "time" })
     else { return nil }
     let name = first.text

@@ -4,7 +4,7 @@ import ShellTerminal
 /// Checks lines that were pasted from a shell script, such as `etcdctl put /a 1`, and reports differences from Bash.
 package struct Runbook: Sendable {
   let session: Session
-  /// The session whose connection the lines must name; nil if it is not known yet.
+  /// The session with whose cluster and user the lines must agree; nil if the connection is not known yet.
   package var connected: Session?
   /// True if a later line seems to be for etcdctl or etch.
   package var looksLikeShellScript = false
@@ -17,7 +17,7 @@ package struct Runbook: Sendable {
   var mayBeInBlock = false
 
   private static let isBashInstalled = ChildProcess.isInstalled("bash")
-  /// These act on the members that --endpoints names, unless they have --cluster.
+  /// The commands that act on the members named by --endpoints, unless they have --cluster.
   private static let memberCommands = [
     "defrag", "snapshot save", "endpoint health", "endpoint status", "endpoint hashkv",
   ]
@@ -27,7 +27,7 @@ package struct Runbook: Sendable {
     connected = session
   }
 
-  /// Throws unless a line may run. An `export` takes effect here.
+  /// Throws if the line must not run. For an `export` line, also records its variables.
   ///
   /// - Parameter line: the command that would run, after any translation.
   package func check(_ line: Line, of kind: LineKind) async throws {
@@ -133,7 +133,7 @@ package struct Runbook: Sendable {
 
   var agreement: BashAgreement { BashAgreement(variables: session.variables, isStrict: session.settings.isStrict) }
 
-  /// The error for a difference from Bash. If the line has an error of its own, that message is kept for scripts.
+  /// The error for a difference from Bash. If the line also has its own error, keeps that message for scripts.
   private func refusal(of line: Line, _ kind: LineKind, for difference: BashAgreement.Difference) -> ShellError {
     var error = ShellError.badArguments("etch cannot run this line as Bash would", at: difference.word)
     switch (kind, line.warnings.first, line.command) {
@@ -154,7 +154,7 @@ package struct Runbook: Sendable {
     return hasCorrection ? error : withGeneralRemedy(error)
   }
 
-  /// The error with the remedy for all of the shell syntax that etch lacks.
+  /// Replaces the error's advice by ``generalRemedy``.
   func withGeneralRemedy(_ original: ShellError) -> ShellError {
     var error = original
     error.usage = nil
@@ -163,7 +163,8 @@ package struct Runbook: Sendable {
     return error
   }
 
-  /// Never suggests running a file with Bash, which would drop `-v` and `--atomic`, and apply `rm` to local files.
+  /// The remedy for any shell syntax that etch lacks. It never suggests running a script file with Bash, which would
+  /// drop `-v` and `--atomic`, and apply `rm` to local files.
   var generalRemedy: String {
     let isScriptFile = ![nil, "-c"].contains(session.input.scriptName)
     if isScriptFile { return "see `help lines for etcdctl`" }

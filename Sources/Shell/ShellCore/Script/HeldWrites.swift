@@ -14,7 +14,7 @@ package struct HeldWrites {
   private var console: Console { session.console }
   private var script: ScriptState { session.script }
 
-  /// Decides what a dry run does with a command.
+  /// Decides whether a dry run skips a command, because the overlay can't imitate its effects.
   ///
   /// - Parameter isCaptured: true if `let` keeps the output.
   /// - Returns: true if the command is skipped, after telling the user.
@@ -24,7 +24,7 @@ package struct HeldWrites {
     if parsed.command.runsSystemLine {
       return try skips(SystemLine(parsed.words[0].text), named: "the external program", isCaptured: isCaptured)
     }
-    let administers = effects.contains(.administers) && !effects.contains(.changesLeases)
+    let administers = effects.contains(.administers) && !effects.contains(.changesLeases)  // Leases can be imitated.
     if administers || !effects.isDisjoint(with: [.writesFiles, .runsPrograms, .keepsRunning, .waits]) {
       script.skippedSteps.add(parsed, session.variables)
       reportSkipped(parsed.command.name)
@@ -74,7 +74,7 @@ package struct HeldWrites {
     console.writeErrorLine("\(place)the dry run skips \(step)")
   }
 
-  /// Throws if the overlay is in use, because its contents can't move to another connection.
+  /// Call this before switching connections. Throws if the overlay is in use, because its contents can't be moved.
   func checkOverlayIsUnused() async throws(ShellError) {
     guard let overlay = session.overlay else { return }
     let dependsOnReads = settings.writes.isAtomic ? await overlay.hasRead : false  // The commit checks what was read.
@@ -91,7 +91,7 @@ package struct HeldWrites {
       remedy: "move this line to the beginning of the script", status: ExitStatus.unsupported)
   }
 
-  /// Shows or commits the writes that were held back.
+  /// Shows (`--dry-run`) or commits (`--atomic`) the writes that were held back, and returns the final exit status.
   ///
   /// - Parameter status: the script's exit status so far.
   func settle(after status: Int32, _ show: ShowDifferences) async -> Int32 {

@@ -6,7 +6,7 @@ import ShellLanguage
 
 /// Runs files in order as one script, and then waits for its background jobs.
 package struct Script: Sendable {
-  /// Uses the node after the script, and returns the exit status.
+  /// Work that uses the embedded node after the script has set it up, such as a program. It returns the exit status.
   package typealias FollowUp = @Sendable () async throws -> Int32
 
   private let session: Session
@@ -97,7 +97,8 @@ package struct Script: Sendable {
   ///
   /// - Parameters:
   ///   - status: the exit status so far.
-  ///   - toleratesOutage: true after a program, since a passing test may leave the cluster without a quorum.
+  ///   - toleratesOutage: true to only warn if the jobs can't catch up. A follow-up program may be a test that passes
+  ///     but leaves the cluster without a quorum.
   private func finish(after status: Int32, waitsForPrograms: Bool, toleratesOutage: Bool = false) async -> Int32 {
     let hasSucceeded = status == ExitStatus.success
     let jobs = session.jobs
@@ -137,7 +138,7 @@ extension Session {
     console.writeErrorLine("note: only this temporary copy was changed; to keep the result, use `export`")
   }
 
-  /// Throws if the script sets up the embedded node, so that its remaining lines can't change a real cluster.
+  /// Throws if the script sets up the embedded node, because after a switch its lines would change a real cluster.
   func checkScriptMayLeaveNode() throws(ShellError) {
     guard script[\.isSeed] else { return }
     throw .badArguments(

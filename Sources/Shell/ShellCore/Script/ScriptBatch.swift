@@ -23,7 +23,7 @@ struct ScriptBatch {
   /// The first line that hasn't been sent.
   var next: Statement? { lines.first?.line.statement }
 
-  /// Prepares a line for batching. Returns nil if it must run on its own, which includes any error or warning.
+  /// Prepares a line for batching. Returns nil if it must run on its own, as does any line with an error or warning.
   func prepareWrite(for line: Line, on output: Console?) async -> Write? {
     let position = session.position
     let settings = position.settings
@@ -63,7 +63,7 @@ struct ScriptBatch {
   ///
   /// - Parameter onResult: called for each sent line, with a function that prints its result or throws its error.
   mutating func sendNext(_ onResult: (Line, _ printResult: () async throws -> Void) async -> Void) async {
-    let etcd = session.jobs.fence(session.etcd) ?? session.etcd
+    let etcd = session.jobs.fence(session.etcd) ?? session.etcd  // Writes must fail if the script has lost a lock.
     let (count, result) = await CommandTimeout.$current.withValue(session.node.commandTimeout) {
       await queue.sendNext(on: etcd)
     }

@@ -22,10 +22,10 @@ struct ScriptInput: LineInput {
     try await piped?.nextLine(prompt: prompt).map { String(decoding: $0, as: UTF8.self) }
   }
 
-  /// Chooses the source of a command's data: the script's next lines, or standard input if a command comes next.
+  /// Chooses the source of a command's data: the script's next lines, or standard input if those lines are commands.
   func data() async throws -> any LineInput {
     if isTyped { return self }
-    let next = try await reader.peekWords { _ in true }
+    let next = try await reader.peekWords { _ in true }  // The first words of the next line.
     if let piped {
       let firstWordAfterComments = try await reader.peekWords { $0.first?.hasPrefix("#") == false }?.first
       if let firstWordAfterComments, !beginsCommand(firstWordAfterComments) { return self }

@@ -9,16 +9,16 @@ import ShellTerminal
 package struct ScriptRunner {
   package let session: Session
   package let reader: ScriptReader
-  /// Lets Ctrl-C end only the current statement. If nil, it ends the process.
+  /// Lets Ctrl-C end only the current statement. If nil, Ctrl-C ends the process.
   var interrupts: InterruptSource?
   /// True for `~/.etchrc`, which continues after an error, so that the aliases and settings that follow still apply.
-  /// Only lines that may write are skipped then, because they may depend on the one that failed.
+  /// After an error, only the lines that may write are skipped, because they may depend on the failed line.
   var isStartupFile = false
-  /// Skips the lines of `~/.etchrc` that would leave the cluster that the command line has selected.
+  /// True to skip the lines of `~/.etchrc` that would switch away from the cluster selected on the command line.
   package var keepsCluster = false
   /// Receives the output in place of the session's console.
   var output: Console?
-  var isSourced = false
+  var isSourced = false  // True if `source` runs the file.
   /// Runs the statements of a prompt without a line editor, which accepts more spellings than a script.
   package var interpreter: (@Sendable (Statement) async throws -> Void)?
   /// Lets a prompt without a line editor continue a line that ends in `&&`, `||` or `|`.
@@ -201,6 +201,7 @@ package struct ScriptRunner {
 
   private func run(_ line: Line, pasted: PastedCommand?, _ outcome: inout Outcome) async throws(ExitRequest) {
     let statement = line.statement
+    // Skip a switch to another cluster. A login stays on this cluster, so it is skipped only after a failure.
     if keepsCluster, let parsed = try? line.command.get(), parsed.effects.contains(.connects),
       parsed.command.group != .auth || outcome.status != ExitStatus.success
     {
@@ -280,7 +281,8 @@ package struct ScriptRunner {
     if outcome.status == ExitStatus.success { outcome.status = error.status }
   }
 
-  /// Marks the end of a command's output for a program that drives the script. A file that is sourced is one command.
+  /// Prints a frame: a JSON line with the status, which tells a program that drives the script that a command's output
+  /// has ended. A sourced file counts as one command, so its lines get no frames.
   private func showFrame(of statement: Statement, _ error: ShellError?) {
     guard session.showsFrames, session.mode == .script, !isSourced else { return }
     func text(_ text: String?) -> Records.Field { text.map { .text(String($0.drop { $0 == " " })) } ?? .nothing }
@@ -315,7 +317,7 @@ package struct ScriptRunner {
     }
   }
 
-  /// `file:line:column: `
+  /// `file:line:column: `, or `Error: ` for typed input.
   private func errorPrefix(_ error: ShellError, _ statement: Statement) -> String {
     if reader.isTyped { return "Error: " }
     let line = error.line ?? statement.line

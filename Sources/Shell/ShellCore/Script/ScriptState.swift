@@ -14,7 +14,7 @@ package final class ScriptState: Sendable {
     /// The file and line that are currently running.
     var place: (name: String, line: Int)?
     var lastFailure: ShellError?
-    var warningCount = 0
+    var warningCount = 0  // Counts the warnings of which a script shows only a limited number.
     fileprivate var shownWarnings: Set<String> = []
     /// Under `--warnings-as-errors`, a warning that came too late to stop its action. It fails the next check.
     var lateWarning: ShellError?
@@ -34,7 +34,7 @@ package final class ScriptState: Sendable {
     var revokedLeases: Set<Int64> = []
     var hasRunProgram = false
     var secretMarks = SecretMarks()
-    /// True after a preview that has hidden a value.
+    /// True once a preview of changes has hidden a secret value.
     var hasHiddenValue = false
     fileprivate var haltReason: ShellError?
   }
@@ -82,7 +82,7 @@ package final class ScriptState: Sendable {
     set { self[\.nodeWarning] = newValue }
   }
 
-  /// - Returns: true if the warning is new.
+  /// Records that a warning was shown, and returns true if it was the first time.
   @discardableResult
   func recordShown(_ warning: ShellError) -> Bool {
     state.withLock { $0.shownWarnings.insert(warning.text(forPerson: false)).inserted }
@@ -95,7 +95,6 @@ package final class ScriptState: Sendable {
   /// Why the script must not continue, not even with `keep-going`: a signal, or a lost lock.
   package var haltReason: ShellError? { state.withLock { $0.haltReason } }
 
-  /// The last error that was reported.
   package var lastFailure: ShellError? {
     get { self[\.lastFailure] }
     set { self[\.lastFailure] = newValue }

@@ -49,7 +49,7 @@ extension Session {
     return try await Termination.handling(halt, during: body)
   }
 
-  /// Ends the process if cleanup hangs, as on a full pipe. The deadline restarts while a child is being stopped.
+  /// Ends the process if cleanup hangs, as on a full pipe. The deadline is extended while a child is being stopped.
   private func startWatchdog(forSignal number: Int32) {
     startThread { [self] in
       var deadline = ContinuousClock.now + Self.gracePeriod

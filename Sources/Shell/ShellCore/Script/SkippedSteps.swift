@@ -1,14 +1,14 @@
 import Platform
 import ShellLanguage
 
-/// The steps that a dry run or `--check` has skipped. Files that they would have written are missing or stale.
+/// The commands and programs that a dry run or `--check` has skipped. Their output files are missing or stale.
 package struct SkippedSteps: Sendable {
   package private(set) var count = 0
   /// True if a skipped step was an external program, which may write any file.
   package private(set) var hasPrograms = false
   private var paths: Set<String> = []
 
-  /// Adds a command with its pipe or file.
+  /// Records a skipped command, including its pipe or redirection.
   package mutating func add(_ parsed: CommandTable.Parsed, _ variables: Variables) {
     if parsed.command.runsSystemLine { add(SystemLine(parsed.words[0].text), variables) } else { count += 1 }
     if let line = parsed.redirection?.output?.line { recordEffects(of: line, variables) }

@@ -4,7 +4,8 @@ import ShellLanguage
 import ShellOutput
 
 // Tracks where values are copied, so that a secret stays hidden under its new key. A "mark" flags a key as secret. A
-// "link" points from a key to the keys that its value came from, which may turn out to be secret later.
+// "link" points from a key to the keys that its value came from, which may turn out to be secret later. "Evidence"
+// (`SecretEvidence`) ranks the reasons to hide a value, from its mere appearance up to a credential variable.
 extension Invocation {
   /// Limits the links for values that aren't known to be secret, because a script may copy millions of them.
   private static let ordinaryLinksMax = 10_000
@@ -24,7 +25,8 @@ extension Invocation {
 
   /// Marks the key if `variables` contain a secret, because a key that is compared with a secret probably holds one.
   package func traceComparison(of key: Data, with value: Data, from variables: [TracedValue]) {
-    // Avoid a mark if the value is detected as secret anyway, since previews don't list a marked key's changed fields.
+    // Skip the mark if the value is an exact copy that is recognised as secret under its new key just as under its old
+    // keys. A mark has a cost: the preview of a change doesn't list which fields of a marked key differ.
     func isRecognisedAnyway(_ variable: TracedValue) -> Bool {
       value.elementsEqual(variable.bytes) && Secrets.evidence(for: value, named: key) >= variable.evidence
         && !variable.sourceKeys.isEmpty && variable.sourceKeys.allSatisfy { Secrets.areJudgedAlike($0, key) }
@@ -59,7 +61,8 @@ package struct RenamingTrace {
   private let isCopy: Bool
   private var count = 0
 
-  /// - Parameter isCopy: false for an import, so that previews still list the fields of its documents.
+  /// - Parameter isCopy: whether to record values as exact copies. An import passes false, so that the preview of a
+  ///   change still lists the fields of its documents.
   package init(from source: Data, to target: Data, isCopy: Bool, by invocation: Invocation) {
     self.invocation = invocation
     self.source = source

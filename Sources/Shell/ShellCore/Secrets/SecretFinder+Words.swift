@@ -6,6 +6,7 @@ import ShellOutput
 extension SecretFinder {
   // MARK: Flags, environment variables and addresses
 
+  /// - Parameter onlyFlags: true to check only flags, and the word after `--endpoints`.
   func secrets(inSettings items: ArraySlice<Item>, onlyFlags: Bool = false) -> [Secret] {
     items.indices.flatMap { index -> [Secret] in
       let item = items[index]
@@ -20,7 +21,7 @@ extension SecretFinder {
   private func secrets(inFlag item: Item, next: Item?) -> [Secret] {
     let head = item.text.prefix { $0 != "=" && $0 != " " }
     var name = String(head.unicodeScalars.drop { $0.properties.isDash })
-    var start = head.utf8.count < item.word.bytes.count ? head.utf8.count + 1 : nil
+    var start = head.utf8.count < item.word.bytes.count ? head.utf8.count + 1 : nil  // The value's offset.
     let hasAttachedValue = ["-c", "-u", "-v"].contains(where: head.hasPrefix) && name.count > 1
     if hasAttachedValue, !Self.isNear(name, "user") {  // `-user` is a mistyped `--user`, not `-u ser`.
       name = String(name.prefix(1))
@@ -40,7 +41,7 @@ extension SecretFinder {
       let line = String(decoding: valueItem.word.bytes[offset...], as: UTF8.self)
       return nested.holdsSecret(line) ? valueItem.secret(from: offset) : []
     }
-    // Exempt flags that only sound secret: `--key` takes a file, and `--initial-cluster-token` a name.
+    // Exempt flags that only sound secret, such as `--key` (a file) and `--initial-cluster-token` (a name).
     let takesPassword =
       Self.isNear(lastNamePart, "password") || (Secrets.isSecretName(name.utf8) && lastNamePart != "auth")
     let isExempt = name.hasPrefix("no-") || name.hasSuffix("cluster-token") || name == GlobalFlags.showSecrets.flag.name
@@ -120,7 +121,7 @@ extension SecretFinder {
     return misplaced + candidates.flatMap { secretValue($0, named: fullKey(key)) }
   }
 
-  /// The words that have the flag's value.
+  /// The words that contain the flag's value: the word after `--NAME`, and any `--NAME=VALUE`.
   private func arguments(of flag: Flag, in items: ArraySlice<Item>) -> [Item] {
     Array(items.drop { $0.text != "--\(flag.name)" }.dropFirst().prefix(1))
       + items.filter { $0.text.hasPrefix("--\(flag.name)=") }
@@ -158,7 +159,7 @@ extension SecretFinder {
       return isName && item.word.origin != .hereDocument
     }.map { item, _ in item }
     for flag in command.flags where flag.kind == .key { keys += arguments(of: flag, in: items) }
-    if command.syntax == .requests || command.syntax == .comparisons {
+    if command.syntax == .requests || command.syntax == .comparisons {  // Keys are in `put KEY` and `mod(KEY)`.
       keys = zip(operands, operands.dropFirst()).compactMap { word, next in table.beginsCommand(word.text) ? next : nil
       }
       keys += operands.filter { $0.text.wholeMatch(of: /[a-z]+\([^()]*\)/) != nil }
@@ -166,7 +167,7 @@ extension SecretFinder {
     return tainted.filter { item in !keys.contains { $0.index == item.index } }.flatMap { $0.secret() }
   }
 
-  /// A word that has both a credential's name and its value.
+  /// A word whose content alone reveals a credential, such as `password=x`.
   func secretAssignment(in item: Item) -> [Secret] {
     !showsValues && Secrets.evidence(for: item.word.data, named: []) >= .content ? item.secret() : []
   }

@@ -16,7 +16,7 @@ package struct SecretFinder {
     package let range: Range<Int>
   }
 
-  /// A word with its index in the line. The words of an alias have none.
+  /// A word with its index in the line. A word from an alias's definition has no index, and is never masked.
   struct Item {
     let word: Word
     let text: String
@@ -77,7 +77,7 @@ package struct SecretFinder {
     for (index, word) in words.enumerated() where !isOneCommand {
       let isOperator = word.sign != nil || word.isKeyword("&&") || word.isKeyword("||")
       guard isOperator || word.endsInSemicolon else { continue }
-      // Don't split `put /db/password a; b` unless `b` is a command, because the separator may be part of the value.
+      // Split `put /db/password a; b` only if `b` is a command or client, as the separator may be part of the value.
       let takesValue = table[items[start].text]?.parameters.last?.kind == .value
       let next = items[(index + 1)...].first
       if word.sign == nil, takesValue, let next, !table.beginsCommand(next.text), !next.isClientName { continue }
@@ -111,6 +111,7 @@ package struct SecretFinder {
       finder.directory = typed[end].word.bytes.dropLast()
       return finder.secrets(inCommand: typed[(end + 1)...], before: rest)
     }
+    // Find the command's name, after any flags, assignments, endpoints, and prefixes such as `sudo`.
     let operands = arguments(in: typed, of: nil).drop { item in
       item.word.assignment != nil || item.word.looksLikeEndpoint || PastedCommand.prefixes.contains(item.text)
     }
@@ -119,7 +120,7 @@ package struct SecretFinder {
     }
     let leading = secrets(inSettings: typed[..<start])
     var items = typed[(start + 1)...]
-    if let alias = settings.aliases[first.text] {
+    if let alias = settings.aliases[first.text] {  // The new finder has no aliases, so this one expands only once.
       var finder = SecretFinder(table: table, variables: variables, directory: directory)
       finder.depth = depth
       finder.showsValues = showsValues
@@ -149,7 +150,7 @@ package struct SecretFinder {
       }
       return isPassword ? items.flatMap { $0.secret() } : secretValues(among: Array(items)) + secrets(inProgram: items)
     }
-    if command.syntax == .assignment, let name = items.first {
+    if command.syntax == .assignment, let name = items.first {  // `let token = echo x`, or `let token = x`
       let inner = items.dropFirst().drop { $0.text == "=" }
       let source = inner.first.flatMap { table[$0.text] }
       var literals = inner
@@ -163,7 +164,7 @@ package struct SecretFinder {
       return nested.holdsSecret(line.text) ? item.secret(from: name.utf8.count + 1) : []
     }
     let innerName = operands.first { table.beginsCommand($0.text) || settings.aliases[$0.text] != nil }
-    let inner = items.firstIndex { $0.word == innerName?.word }
+    let inner = items.firstIndex { $0.word == innerName?.word }  // The inner command of a wrapper such as `time`.
     if command.parameters.contains(where: { $0.kind == .command }) || (command.syntax == .comparisons && inner != nil) {
       let start = inner ?? items.startIndex
       return secrets(inSettings: items[..<start]) + secretValues(among: Array(items[..<start]))
@@ -171,7 +172,8 @@ package struct SecretFinder {
     }
     let fromVariables = secretVariables(in: items, operands: operands, of: command)
     if command.effects.contains(.runsPrograms) { return fromVariables + secrets(inProgram: items) }
-    // Don't look for settings after `--`, or in the arguments of a read, which are only names and patterns.
+    // Look for `NAME=VALUE` and URLs only before `--`. Skip the arguments of a read, which are only names and patterns,
+    // and those of a write if values are shown.
     let flags = items.prefix { $0.text != "--" }
     let onlyFlags = command.effects == .readsKeys || (showsValues && command.effects.contains(.writesKeys))
     let found = fromVariables + secrets(inSettings: flags, onlyFlags: onlyFlags)
@@ -204,7 +206,8 @@ package struct SecretFinder {
     return !secretValue(item, named: []).isEmpty || !finder.secrets(in: Self.roughWords(item.text[...])).isEmpty
   }
 
-  /// The words that are neither flags nor their values. For a command with a value, an unknown flag may be that value.
+  /// The words that are neither flags nor their values. An unknown flag in the place of a value, as in `put KEY -x`,
+  /// counts as that value, unless it begins with `--` and more words follow.
   private func arguments(in items: ArraySlice<Item>, of command: Command?) -> [Item] {
     var rest = items
     var arguments: [Item] = []

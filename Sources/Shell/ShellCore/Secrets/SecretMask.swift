@@ -30,8 +30,8 @@ package struct SecretMask {
       if word.looksLikeFlag, bytes == word.bytes {
         addReplacement(of: Array(bytes.prefix { $0 != UInt8(ascii: "=") }), shownAs: Secrets.mask)
       }
-      // A short or plain secret may also occur in the message's own wording, where masking would reveal it. So mask it
-      // only between the delimiters with which messages quote arguments.
+      // A short or alphanumeric secret may also occur in the message's wording, and a variable's value in a key's name.
+      // A mask there would reveal the secret, so mask it only between the delimiters that surround arguments.
       let isShortOrPlain = text.count < 4 || text.allSatisfy { $0.isLetter || $0.isNumber }
       let argumentDelimiters = [
         ("\"", "\""), (" ", "\""), ("=", ""), ("= ", ""), (":", "@"), ("echo ", ""), ("-password ", ""),
@@ -41,7 +41,7 @@ package struct SecretMask {
       for (before, after) in delimiters {
         addReplacement(of: bytes, shownAs: Secrets.mask, between: before, after)
       }
-      guard word.hasSecretVariable, text.count >= 4 else { continue }
+      guard word.hasSecretVariable, text.count >= 4 else { continue }  // A value may also stand as a separate word.
       for (before, after) in [(" ", " "), (" ", ":"), ("'", "'")] {
         addReplacement(of: bytes, shownAs: Secrets.mask, between: before, after)
       }

@@ -24,7 +24,7 @@ extension Invocation {
 
   package func didHideValue() { session.script[\.hasHiddenValue] = true }
 
-  /// True if the key was written or compared with a variable for a credential.
+  /// True if the session has written the value of a credential variable to this key, or compared the key with it.
   package func hasCredentialVariable(at key: Data) -> Bool {
     session.script[\.secretMarks].evidence(at: key) == .variable
   }

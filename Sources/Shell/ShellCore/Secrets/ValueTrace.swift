@@ -7,15 +7,17 @@ import ShellTerminal
 import StoredValues
 import Synchronization
 
-/// Tracks the keys and variables that a command prints, so that `let` or `put` knows whether that output is secret.
+/// Tracks the keys and variables that a command prints, so that `let` or `put` knows whether that output is secret. For
+/// each kind of printed value, it keeps the strongest ``SecretEvidence``, which is a ranked reason to hide a value.
 package final class ValueTrace: Sendable {
   private struct State {
-    /// The evidence from fields of structured values. It is kept apart, because jq may extract a harmless field.
+    /// The evidence from the fields of documents such as JSON. It is kept apart, since jq may extract a harmless field.
     var inDocuments = SecretEvidence.none
     var inOtherValues = SecretEvidence.none
+    /// The evidence from secret variables that are empty, such as an unset password.
     var inEmptyValues = SecretEvidence.none
     var sourceKeys: Set<[UInt8]> = []
-    /// The fields of the first value that a preview would show.
+    /// The values of the first document's fields that etch leaves unmasked when it previews a change to that document.
     var visibleFields: Set<[UInt8]> = []
     var examinedCount = 0
     var examinedBytes = 0
@@ -23,7 +25,7 @@ package final class ValueTrace: Sendable {
 
   @TaskLocal fileprivate static var current: ValueTrace?
 
-  /// Limits on the values to examine, to keep `get --prefix` fast. Later keys are judged by name and marks only.
+  /// Limits on the values to examine, to keep `get --prefix` fast. Later values are judged without their content.
   private static let examinedCountMax = 1000
   private static let examinedBytesMax = 4 << 20
 
@@ -37,13 +39,14 @@ package final class ValueTrace: Sendable {
   /// Returns the command's output together with the evidence that it is secret.
   package func result(_ output: [UInt8]) -> TracedValue {
     let state = state.withLock { $0 }
-    // If a program's output is still a document with recognisably secret fields, it isn't hidden as a whole.
+    // Drop the documents' evidence if a program's output still has the secret fields, which can be recognised again.
     let isStillDocument = passesThroughProgram && Self.isDocument(Data(output), with: state.inDocuments)
-    // Don't hide a single field that a preview would show either. Ignore the quotes and newline that jq adds.
+    // Also drop it if the output is just one of the `visibleFields`. Ignore the quotes and the newline that jq adds.
     let isVisibleField = state.visibleFields.contains(
       output.filter { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\n") })
     let documentEvidence = (isStillDocument || isVisibleField) ? SecretEvidence.none : state.inDocuments
     let evidence = max(state.inOtherValues, documentEvidence)
+    // If the only secrets were empty, there is nothing to hide. A result without bytes says so, and keeps the evidence.
     if evidence == .none, state.inEmptyValues != .none {
       return TracedValue([], evidence: state.inEmptyValues, sourceKeys: state.sourceKeys)
     }
@@ -114,13 +117,13 @@ extension Invocation {
     let policy = secretPolicy
     for kv in kvs() where !kv.key.isEmpty && !kv.value.isEmpty {
       var marked = policy.markedEvidence(for: kv.value, named: kv.key)
-      // `.variable` evidence makes `set` mask its output, so weaken it for keys that the command didn't name.
+      // Weaken the evidence for keys that the command didn't name, because `.variable` makes `set` mask its output.
       if marked == .variable, !isSelectedByArguments(kv.key) { marked = .name }
       trace.add(kv, marked: marked, under: policy)
     }
   }
 
-  /// True if the line has the key, or its prefix, as an argument. Words are also tried as relative keys, for `txn`.
+  /// True if an argument names the key or its prefix. Words are also tried as relative keys, as used in `txn`.
   private func isSelectedByArguments(_ key: Data) -> Bool {
     let hasPrefix = flags[Scope.prefix] || flags[Scope.directory] || command.effects.contains(.backsUp)
     return words.flatMap { [$0.bytes, viewpoint.key($0.bytes)] }.contains { name in

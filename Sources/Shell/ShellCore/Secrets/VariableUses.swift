@@ -2,22 +2,22 @@ import Essentials
 import ShellLanguage
 import StoredValues
 
-/// Finds the variables that a value came from, if the value is only a part of a word such as a here-document.
+/// Finds the variables that supplied a value, where that value is only a part of a word such as a here-document.
 package struct VariableUses {
   private struct Use {
     let variable: TracedValue
-    /// True at the start of a here-document, where a variable supplies whole keys with their values.
+    /// True if the variable begins a here-document. It then supplies whole keys, so it counts as a part of every value.
     let suppliesKeys: Bool
     var count = 1
   }
 
   /// Limits ``linesWithEmptyVariable``, because each value is compared with all of them.
   private static let linesMax = 100
-  /// A shorter value must match a whole word, because it could occur inside another word by chance.
+  /// A variable with a shorter value must match a whole word, because it could occur inside another word by chance.
   private static let minimumSubstringLength = 4
 
   private var uses: [Use] = []
-  /// The lines with an empty variable, which can't be found by its text. Nil if there are more than ``linesMax``.
+  /// The lines that contain an empty variable, which can't be found by its text. Nil if there are over ``linesMax``.
   private let linesWithEmptyVariable: [Data]?
 
   package init(in word: Word) {
@@ -33,7 +33,8 @@ package struct VariableUses {
     linesWithEmptyVariable = positions.count > Self.linesMax ? nil : positions.map(word.line(around:))
   }
 
-  /// The variables that `value` contains. Each is repeated once per use in the word, at most `value.count + 1` times.
+  /// The variables that `value` contains, each repeated once per use in the word. `value` has only `value.count + 1`
+  /// positions for a variable, which limits the repetitions.
   package func variables(in value: Data) -> [TracedValue] {
     uses.filter { $0.suppliesKeys || occurs($0.variable, in: value) }
       .flatMap { repeatElement($0.variable, count: min($0.count, value.count + 1)) }
@@ -42,10 +43,11 @@ package struct VariableUses {
   private func occurs(_ variable: TracedValue, in value: Data) -> Bool {
     let text = variable.bytes
     if text.isEmpty {
+      // An empty variable counts if the value is on its line. If that can't be decided, assume that it does.
       guard let lines = linesWithEmptyVariable, !value.isEmpty else { return true }
       return lines.contains { $0.contains(text: value) || value.contains(text: $0) }
     }
-    // Also accept the variable's text up to a space or comma, because a YAML parser may have cut the value there.
+    // Also accept a value that is the variable's text up to a space or comma, where a YAML parser may have cut it.
     let byteAfterValue = text.dropFirst(value.count).first ?? 0
     if text.starts(with: value), " \t\r\n,".utf8.contains(byteAfterValue) { return true }
     guard value.contains(text: Data(text)) else { return false }

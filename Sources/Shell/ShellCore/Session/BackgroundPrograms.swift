@@ -11,7 +11,7 @@ final class BackgroundPrograms: Sendable {
   struct Program {
     let process: ChildProcess
     let name: String
-    let check: PipelineCheck?
+    let check: PipelineCheck?  // Detects a failure in the middle of a pipeline, using temporary files.
     let isStrict: Bool
     let warn: @Sendable (Warning) -> Void
   }
@@ -43,7 +43,6 @@ final class BackgroundPrograms: Sendable {
     if let failure = state.withLock({ $0.toleratedFailure.take() }) { throw failure }
   }
 
-  /// Begins to stop all programs.
   private func stop() {
     for program in state.withLock({ $0.running }) { program.process.stop() }
   }
@@ -65,10 +64,11 @@ final class BackgroundPrograms: Sendable {
   private func check(isWaiting: Bool) throws(ShellError) {
     while let program = takeEnded() {
       program.check?.removeFiles()
-      // SIGTERM is not a failure, because scripts stop their own servers with `!kill`.
+      // Skip a program that succeeded or was ended by SIGTERM, because scripts stop their own servers with `!kill`.
       guard let status = program.process.status, status != ExitStatus.success, status != 128 + SIGTERM else { continue }
       let failure = ShellError("a background program exited with status \(status): \(program.name)", status: status)
       let wasCutOff = status == 128 + SIGKILL || status == Self.timeoutStatus
+      // `!wait` throws every failure. Strict mode throws too, unless the program was killed or timed out.
       if isWaiting || (program.isStrict && !wasCutOff) { throw failure }
       program.warn(Warning(failure.message))
       state.withLock { $0.toleratedFailure = $0.toleratedFailure ?? failure }

@@ -11,6 +11,7 @@ extension Connection {
   package func open(_ console: Console) throws -> Session.Node {
     let etcd = try makeClient(console)
     let userPrefix = user.map { "\($0)@" } ?? ""
+    // The adapter changes requests only if the server turns out to be kine, an etcd API on top of SQL.
     let adapted = KineAdapter(etcd) { request async throws(EtcdError) in try await etcd.watchWithoutID(request) }
     var node = Session.Node(
       etcd: CheckedEtcd(adapted), name: userPrefix + endpoints.joined(separator: ",") + routeText,

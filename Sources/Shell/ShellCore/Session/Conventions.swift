@@ -42,13 +42,13 @@ package struct Conventions: Sendable {
   var survivesInterrupts: Bool { mode == .prompt }
   /// Whether the output of background programs is printed above the line being typed.
   package var collectsJobOutput: Bool { mode == .prompt }
-  /// Whether a read-only context protects its cluster even if the session has never used that context.
+  /// Whether a context (a saved connection) marked read-only protects its cluster even if the session never used it.
   var guardsUnusedContexts: Bool { mode == .prompt }
   /// Whether a failed job or a lost lock stops the session, because nobody is watching.
   package var stopsOnJobFailure: Bool { mode == .script }
   /// Whether the session may fail over to other members. A script stays with the endpoints that its author named.
   var followsMembers: Bool { mode == .prompt }
-  var keepsJournal: Bool { mode != .oneShot }
+  var keepsJournal: Bool { mode != .oneShot }  // Whether writes are recorded for `undo`.
   /// Whether `snapshot save` picks one of several endpoints, instead of failing as etcdctl does.
   package var choosesEndpoint: Bool { program == .etch || mode != .oneShot }
 }

@@ -9,7 +9,8 @@ package struct DataDirectory: Sendable {
 
   package init(_ path: String) {
     self.path = path
-    // A directory that is unreadable or directly contains `wal` doesn't count as new, because the node will reject it.
+    // A directory is new if it is missing, or has none of a node's subdirectories. One that is unreadable or directly
+    // contains `wal` doesn't count as new, because the node will reject it.
     do {
       isNew = try !PosixDisk().exists(path) || Set(PosixDisk().list(path)).isDisjoint(with: Self.firstEntries + ["wal"])
     } catch {

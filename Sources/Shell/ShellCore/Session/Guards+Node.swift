@@ -4,7 +4,7 @@ import ShellLanguage
 // A missing flag or a mistyped path starts an empty embedded node. These checks keep the user from mistaking that node
 // for the real cluster.
 extension Guards {
-  /// Issues the pending warning about the node. If that throws, the warning stays pending for the next command.
+  /// Issues the pending warning that the node may be the wrong one. If that throws, the warning stays pending.
   func issuePendingNodeWarning() throws(ShellError) {
     guard let warning = session.script.nodeWarning else { return }
     try session.warn(warning)
@@ -34,7 +34,7 @@ extension Guards {
       return try session.warn(
         Warning("\(name) has no keys to work on", cause: cause, remedy: "use `connect ENDPOINTS` or `connect --local`"))
     }
-    // `get --prefix / > FILE` is a backup too.
+    // Outside the prompt, refuse a backup, and a command that would overwrite a file, as `get --prefix / > FILE` does.
     guard effects.contains(.backsUp) || parsed.replacedFiles(session.variables).contains(where: hasContent) else {
       return
     }
@@ -72,7 +72,7 @@ extension Guards {
   private var hasNeverHeldKey: Bool {
     get async {
       if session.script.hasWritten { return false }
-      return (try? await session.etcd.currentRevision()) == 1
+      return (try? await session.etcd.currentRevision()) == 1  // An empty store starts at revision 1.
     }
   }
 }

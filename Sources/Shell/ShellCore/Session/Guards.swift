@@ -44,7 +44,8 @@ package struct Guards {
       for program in parsed.externalPrograms { try session.warnIfAnotherClusterIsUsed(by: program) }
     }
     try checkKeys(of: parsed, mayWrite: effects.writes || parsed.flags[DryRun.flag])
-    // After `at`, tell the user about a command that ignores the past revision.
+    // If `at` has selected a past revision, tell the user about a command that uses the node but ignores that revision.
+    // Commands are exempt if they read keys or history, make a backup, run other commands, or work on the session.
     if viewpoint.revision != 0, parsed.command.needsNode, effects.isDisjoint(with: [.readsKeys, .backsUp, .runsLines]),
       parsed.inner == nil, parsed.command.place != .session, !parsed.command.readsHistory
     {
@@ -95,6 +96,7 @@ package struct Guards {
     if let inner = parsed.inner { try refusePromptOnlySyntax(of: inner) }
   }
 
+  /// Throws if the command needs another kind of node or session, such as a remote cluster or the prompt.
   package func checkPlace(of command: Command) throws(ShellError) {
     let node = session.node
     switch command.place {
@@ -131,7 +133,8 @@ package struct Guards {
 
   /// Warns or throws if a variable, usually an empty one, makes the command use other keys than intended.
   package func checkKeys(of parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
-    // Fast path for long scripts: a variable can affect the keys only through a word, a flag or an earlier `cd`.
+    // Fast path for long scripts: a variable can affect the keys only through a word, a flag or an earlier `cd`. A
+    // word's `valueParts` are the ranges that its variables have filled.
     let hasVariables = parsed.words.indices.contains {
       !parsed.words[$0].valueParts.isEmpty || parsed.words[$0].origin == .variable
     }
@@ -145,7 +148,8 @@ package struct Guards {
     if !parsed.flags.isEmpty { words += command.flags.filter { $0.kind == .key }.compactMap(parsed.flags.word) }
     for word in words where word.hasEmptyVariableAsSegment && !reported.contains(word) {
       let warning = Warning.emptyVariable(in: word, of: command)
-      // An empty `$root` in `$root/config` may be intended, so it only gets a note. So does a read, which is harmless.
+      // An empty `$root` at the start, as in `$root/config`, may be intended, so it only gets a note. Elsewhere, an
+      // empty variable gets a warning in a write, and a note about a possible mistake in a read, which is harmless.
       let isOnlyRoot = word.valueParts.allSatisfy { !$0.isEmpty || $0.lowerBound == 0 }
       if isOnlyRoot {
         session.note(warning)
@@ -169,6 +173,7 @@ package struct Guards {
       let parameter = command.parameter(at: index)
       return parameter.isKey && (isRanged || parameter.isRepeated)
     }.map { parsed.words[$0] }
+    // Refuse a key that is just an empty variable. In a range, only the first key counts.
     let sources = isRanged ? words.prefix(1) : words[...]
     if let word = sources.first(where: { $0.origin == .variable && $0.withoutRevision.isEmpty }) {
       throw .badArguments(
@@ -235,7 +240,8 @@ extension Warning {
 }
 
 extension Word {
-  /// True for `/tenants/$name` and `$root/` if the variable is empty, but not for `/app$suffix/`.
+  /// True if an empty variable widens the selection: it is last in the key (apart from `*`), or the key is only
+  /// slashes. That holds for `/tenants/$name` and `$root/`, but not for `/app$suffix/`.
   ///
   /// - Parameter asPrefix: false for a directory, where an empty variable in `/app$suffix` selects no extra keys.
   package func endsInEmptyVariable(asPrefix: Bool) -> Bool {
@@ -260,6 +266,7 @@ extension Word {
       }
   }
 
+  /// The bytes without a typed `@REVISION` at the end. An `@` that came from a variable is a part of the key.
   fileprivate var withoutRevision: ArraySlice<UInt8> {
     guard let sign = bytes.lastIndex(of: UInt8(ascii: "@")), !valueParts.contains(where: { $0.contains(sign) }),
       TypedRevision(bytes[(sign + 1)...], withTimes: true) != nil

@@ -9,7 +9,7 @@ package final class Job: Sendable {
   package enum Role: Sendable {
     /// Prints the events from revision `start` on.
     case watch(WatchStream, KeyRange, KeyFilter, start: Int64)
-    /// Holds a lock or leads an election for the lines that follow.
+    /// Holds a lock or leads an election for the lines that follow. The fence is the key by which it does so.
     case holder(Fence)
     /// Runs a program, and ends with it.
     case program
@@ -38,7 +38,7 @@ package final class Job: Sendable {
 
   var fence: Fence? { if case .holder(let fence) = role { fence } else { nil } }
 
-  /// The error that halts a script when this job loses its lock.
+  /// The error that halts a script when this job loses its lock. The title of such a job reads like "holding …".
   var lostLockError: ShellError { ShellError("job \(number) is no longer \(title)") }
 
   func run(_ body: @escaping @Sendable () async -> Void) {
@@ -51,7 +51,7 @@ package final class Job: Sendable {
 
   func didShow(_ response: WatchResponse) {
     state.withLock { state in
-      if response.startsNewHistory {
+      if response.startsNewHistory {  // The cluster's revision went backwards, as after a restore.
         state.lastEvent = response.header.revision
       } else if let last = response.events.last {
         state.lastEvent = last.kv.modRevision
@@ -64,18 +64,19 @@ package final class Job: Sendable {
   /// Waits until all events up to a revision have been printed, or the job has ended.
   func catchUp(with revision: Int64, on etcd: any Etcd) async throws {
     guard case .watch(let stream, let range, let filter, let start) = role else { return }
-    // A revision lower than one already seen means that the cluster was just restored, so let the watch notice that.
+    // If `revision` is older than the watch's position, the cluster was just restored. Wait for the watch to notice.
     if revision < max(start - 1, state.withLock { $0.lastEvent }) { try await stream.remote?.catchUp() }
     let lastPrinted = state.withLock { $0.lastEvent }
     if lastPrinted >= revision { return }
-    // Include the last printed event in the search, because on old etcd releases a search without events is slower.
+    // Find the last event that the watch has to print. Start at the last printed event, not after it, because on old
+    // etcd releases a search that finds no event is slower.
     let last = try await etcd.lastChange(
       in: range, filter, from: lastPrinted > 0 ? lastPrinted : start, through: revision)
     while try await !wait(for: .seconds(5), until: { $0.lastEvent >= last.revision }) {
       // This request throws if the cluster is unreachable, whereas the watch would wait forever.
       _ = try await etcd.currentRevision()
     }
-    // The search skipped compacted revisions, whose events the job's watch may still deliver.
+    // If the search had to skip compacted revisions, wait for their events, which the job's watch may still deliver.
     if last.isPartial { try await awaitProgress(of: stream) }
   }
 

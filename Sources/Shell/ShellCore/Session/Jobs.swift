@@ -83,7 +83,6 @@ package final class Jobs: Sendable {
     }
   }
 
-  /// The number that the next job will get.
   var nextNumber: Int { state.withLock { $0.lastNumber + 1 } }
 
   /// Ends a job because of a failure outside of its task.
@@ -146,13 +145,12 @@ package final class Jobs: Sendable {
     }
   }
 
-  /// Waits for the programs that run in the background.
   func waitForPrograms() async {
     for job in all { if case .program = job.role { await waitForEnd(of: job) } }
   }
 
   func stopAll() async {
-    // Programs have to end before the locks that protect them are released.
+    // Stop the jobs without a lock first, because programs have to end before the locks that protect them are released.
     await withDiscardingTaskGroup { group in
       for job in all where job.fence == nil { group.addTask { await self.stop(job) } }
     }
@@ -198,7 +196,7 @@ extension Session {
   package func reportLoss(ofLease id: Int64) throws(ShellError) {
     if script[\.revokedLeases].contains(id) { return }
     let message = "lease \(leaseText(id)) has expired or was revoked"
-    // Only print a note if the script has run a program, such as etcdctl, which may have revoked the lease.
+    // Don't fail a script that has run a program, such as etcdctl, which may have revoked the lease. Only print a note.
     guard mode == .script, script[\.hasRunProgram] else { throw ShellError(message) }
     try notePossibleMistake(Warning(message))
   }

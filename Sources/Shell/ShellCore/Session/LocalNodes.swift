@@ -39,7 +39,7 @@ public struct LocalNodes: Sendable {
   /// A running embedded node or cluster.
   public struct Node: Sendable {
     package var etcd: any Etcd
-    /// Controls an embedded cluster.
+    /// Controls the nodes and the network of an embedded cluster; nil for a single node.
     public var lab: (any Lab)?
     /// Converts the node into a one-member cluster, to which ``etcd`` is then redirected. Nil if that is unsupported.
     package var growIntoCluster: (@Sendable () async throws -> any Lab)?
@@ -47,7 +47,7 @@ public struct LocalNodes: Sendable {
     public var monitor: CallMonitor?
     /// The user who wrote a revision, which only a replayed WAL can tell.
     public var writerOfRevision: @Sendable (Int64) -> String? = { _ in nil }
-    /// A message about the start, for the user.
+    /// A message for the user about how the node has started.
     public var notice: String?
     package var warnings: [Warning] = []
     /// True if the configuration file has settings that only a real server can use.

@@ -16,7 +16,8 @@ extension Session {
     // Trust the advertised addresses only if the session uses one. Behind a proxy, they may lead to other servers.
     guard !advertised.isDisjoint(with: current) else { return false }
     // Ignore a remote cluster's loopback addresses, which would lead to another server on this machine.
-    if !current.allSatisfy(ClusterIdentity.isLocal) { advertised = advertised.filter { !ClusterIdentity.isLocal($0) } }
+    let isRemote = current.contains { !ClusterIdentity.isLocal($0) }
+    if isRemote { advertised = advertised.filter { !ClusterIdentity.isLocal($0) } }
     return wanted.isSubset(of: current.union(advertised))
   }
 

@@ -15,7 +15,8 @@ extension Session {
     return (member?.title ?? url, url)
   }
 
-  /// Switches to a working member after a health observation, or back to the user's endpoint once that has recovered.
+  /// Switches to a member that a health check found working, or back to the user's endpoint once that has recovered.
+  /// Does nothing unless the session still uses the `roster` of `connection`, which lists the members to fail over to.
   package func follow(_ observation: Observation, of connection: Connection) async {
     guard let remote, let roster = connection.roster, remote.roster == roster, let cluster = roster.cluster else {
       return

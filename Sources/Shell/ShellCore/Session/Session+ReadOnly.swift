@@ -5,7 +5,7 @@ import ShellLanguage
 
 // MARK: Read-only sessions
 
-// A session is read-only on the cluster of a read-only context, even if it connects by an address.
+// A context is a saved connection. If it is read-only, so is a session on its cluster, even one that used an address.
 extension Session {
   /// Decides whether the session begins read-only on the cluster that it has just reached.
   func updateReadOnlyMode(for identity: ClusterIdentity) {
@@ -34,7 +34,7 @@ extension Session {
     return identity
   }
 
-  /// The name of a read-only context for these nodes; nil if there is none.
+  /// The name of a read-only context that may lead to the same cluster as `etcd`; nil if there is none.
   package func readOnlyContext(guarding etcd: any Etcd) async -> String? {
     if guardedClusters.isEmpty { return nil }
     return Self.context(of: await ClusterIdentity(of: etcd), among: guardedClusters)
@@ -62,7 +62,7 @@ extension Session {
     script[\.mayBypassReadOnlyContext] = isConnectedWithoutContext && !script[\.readOnlyClusters].isEmpty
   }
 
-  /// Call this before the first write to a cluster.
+  /// Warns if the cluster in use belongs to a read-only context. Call this before the first write to a cluster.
   func warnOfBypass() async throws(ShellError) {
     let identity = await identifyCluster()
     if let context = Self.context(of: identity, among: script[\.readOnlyClusters]) {

@@ -17,7 +17,7 @@ extension Session {
     return Line(statement, table, settings, variables)
   }
 
-  /// Reads a `put` or `del` without variables or operators. Nil for any other statement.
+  /// A fast path for a `put` or `del` without variables or operators. Nil for any other statement, or if aliases exist.
   package func plainLine(_ statement: Statement) -> Line? { hasAliases ? nil : Line(plain: statement, table) }
 
   /// Prints the warnings about a line, and returns its command unless it has an error.
@@ -59,7 +59,7 @@ extension Session {
     if let viewpoint { position.viewpoint = viewpoint }
     let guards = Guards(self, position.settings, position.viewpoint)
     let effects = parsed.effects
-    let isCaptured = output?.result != nil
+    let isCaptured = output?.result != nil  // `let` stores the output.
     try guards.admit(parsed, effects, isCaptured: isCaptured)
     if parsed.usesNode {
       try guards.issuePendingNodeWarning()
@@ -86,7 +86,7 @@ extension Session {
     _ parsed: CommandTable.Parsed, _ effects: Effects, at position: Position, on output: Console?
   ) async throws {
     let settings = position.settings
-    // A command such as `txn` may turn out to write once it has read its requests.
+    // Assume that a command such as `txn` writes, unless writes are ruled out, because it hasn't read its requests yet.
     let mayRunWrites =
       effects.contains(.runsLines) && WriteBan(settings, position.viewpoint) == nil && !parsed.flags[DryRun.flag]
     let mayWrite = effects.writes || mayRunWrites
@@ -95,6 +95,7 @@ extension Session {
 
     let console = output ?? console
     let page = output == nil && isPaged(parsed, settings) ? Page(on: console) : nil
+    // Make writes conditional on the script's locks, if it has any. Other commands get a client that can't write.
     var etcd: any Etcd = mayWrite ? (jobs.fence(position.etcd) ?? position.etcd) : ReadOnlyEtcd(position.etcd)
     var recorder: WriteRecorder?
     if mayWrite, conventions.keepsJournal, !effects.contains(.undoes) {
@@ -115,6 +116,7 @@ extension Session {
       if parsed.command.effects.isDisjoint(with: Self.waitingEffects) {
         try await run(invocation, on: page, within: timeout)
       } else {
+        // A command that keeps running or waits also shows the status reports of its watches.
         try await WatchStream.$observer.withValue(Observer { invocation.show($0) }) {
           try await run(invocation, on: page, within: timeout)
         }
@@ -168,9 +170,10 @@ extension Session {
   }
 
   private func recordForUndo(_ write: consuming RecordedWrite, of command: Command, _ effects: Effects) {
-    // A lock's key is deleted with its lease, so `undo` can skip the command.
+    // Let `undo` skip a lock command, because the lock's key is deleted with its lease.
     if command.group == .locks { write.mayHaveChangedKeys = false }
-    // Locks, leases and maintenance don't count as writes here, because they leave no data to back up.
+    // `recordWrite` tells the checks for an empty node that there is data to back up. Locks, leases and maintenance
+    // leave no such data, so only changes of keys and authentication count.
     let wroteKeys = !write.commits.isEmpty && effects.isDisjoint(with: Self.openEndedEffects)
     record(write)
     if wroteKeys || command.group == .auth { recordWrite() }
@@ -178,7 +181,8 @@ extension Session {
 }
 
 extension Invocation {
-  /// False for writes, which have their own progress bar, and for commands that wait, which may own the screen.
+  /// Whether a long read shows a progress bar. Only etch shows it, and for diverted output only with `> FILE`. Writes
+  /// are excluded because they have their own bar, and commands that wait because they may own the screen.
   fileprivate var showsScanProgress: Bool {
     audience != .etcdctl && (divertedOutput == nil || console.replacedFile != nil) && !command.effects.writes
       && command.effects.isDisjoint(with: Session.waitingEffects)

@@ -12,7 +12,7 @@ extension Session {
 
   /// The labelled line that offers a command, written for the shell into which the user will paste it.
   package func formatted(_ command: SuggestedCommand) -> String {
-    // Also suggest sudo for an SSH host, where the user may not be root.
+    // Suggest sudo if etch was started with it, and for an SSH host, where the user may not be root.
     let needsSudo = isUnderSudo || connection.sshDestination != nil
     let command = needsSudo ? command.withSudo : command
     let isForSystemShell = isForSystemShell(command)
@@ -38,6 +38,7 @@ extension Session {
     case .oneShot: return true
     case .script:
       if command.needsSystemShell { return true }
+      // On a remote cluster, write a command for the system shell if it is administrative or names its own endpoints.
       // Other commands may depend on the script's directory and variables, so they belong in the script.
       let isAdministrative = Self.administrativeGroups.contains(definition(of: command)?.group)
       return !node.isEmbedded && (!command.endpoints.isEmpty || isAdministrative)
@@ -58,12 +59,11 @@ extension Session {
     return table[words.joined(separator: " ")] ?? words.first.flatMap { table[String($0)] }
   }
 
-  /// What to try if a revision has been compacted; nil for kine and a node in memory, which have no WAL.
+  /// What to try if a revision has been compacted. Nil without a WAL: for a node in memory, and for kine (etcd on SQL).
   package var replayAdvice: String? {
     if node.etcd.isKine || (node.isEmbedded && node.dataDirectory == nil) { return nil }
     return "--replay may recover older revisions from a member's WAL; see `help replay`"
   }
 
-  /// Appends ``replayAdvice`` to a remedy.
   package func addingReplayAdvice(to remedy: String) -> String { replayAdvice.map { "\(remedy). \($0)" } ?? remedy }
 }

@@ -11,10 +11,10 @@ extension Journal {
 }
 
 extension Session {
-  /// The width to which `undo` shortens the line in its question.
+  /// The width to which `undo` shortens a typed line when it asks whether to revert that line.
   private static let quotedLineWidth = 60
 
-  /// Starts a typed line, whose writes `undo` reverses together.
+  /// Records the start of a typed line. `undo` reverses all writes of such a line together.
   func beginUndoGroup(for line: Line) {
     let name = (try? line.command.get().command.name) ?? ""
     let text = maskedText(of: line.statement)
@@ -43,7 +43,7 @@ extension Session {
     }
   }
 
-  /// Copies the values that the last command replaced into memory.
+  /// Reads the values that the last command has replaced, and keeps them in memory for `undo`.
   /// After an interrupt this does nothing, and the next command's call saves the values.
   ///
   /// - Returns: a warning if some values weren't saved, so that a compaction would prevent `undo`.

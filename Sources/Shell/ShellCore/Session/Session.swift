@@ -13,7 +13,6 @@ package final class Session: Sendable {
   /// Where commands come from. Decides whether a command can ask questions and read further lines.
   package enum Mode: Sendable { case oneShot, script, prompt }
 
-  /// The kind of lines that `txn` reads.
   package enum TransactionPart: Sendable { case comparisons, requests }
 
   package struct Node: Sendable {
@@ -33,11 +32,11 @@ package final class Session: Sendable {
     package var etcd: any Etcd
     /// The node's addresses, its directory, or `memory`.
     package var name: String
-    /// A shorter name for the prompt, and its style.
+    /// A shorter name for the prompt. `style` is its colour, as the parameters of an ANSI escape sequence.
     package var shortName: String
     package var style = "1;36"
     package let kind: Kind
-    /// Controls an embedded cluster; nil for a single node and for remote ones.
+    /// Controls the nodes and the network of an embedded cluster; nil for a single node and for remote ones.
     package var lab: (any Lab)?
     /// Converts the node into a one-member cluster, to which ``etcd`` is then redirected. Nil if that is unsupported.
     package var growIntoCluster: (@Sendable () async throws -> any Lab)?
@@ -51,8 +50,7 @@ package final class Session: Sendable {
     package var dataDirectory: DataDirectory?
     /// The path of the ``LabSocket``, if the cluster is embedded in another etch process.
     package var labSocket: String?
-    /// How long a command may wait for an embedded cluster. A single node never waits, and a remote client has its own
-    /// limit.
+    /// The command timeout for an embedded cluster. A single node never waits, and a remote client has its own limit.
     package var commandTimeout: Duration?
     /// Runs calls to this node without switching threads; nil if it makes no difference.
     package var executor: (any TaskExecutor)?
@@ -60,7 +58,7 @@ package final class Session: Sendable {
     package var urls: [String] = []
     /// True if the programs that the session starts also get these addresses in ETCDCTL_ENDPOINTS.
     package var isDefaultForPrograms = false
-    /// The flags with which another process reaches this node; nil if the session's connection has them.
+    /// The flags with which another process reaches this node; nil to derive them from the session's connection.
     package var launchArguments: [String]?
     /// Problems with the connection's settings. The caller that opens the node must report them.
     package var warnings: [Warning] = []
@@ -116,12 +114,10 @@ package final class Session: Sendable {
   package let jobs: Jobs
   private let writeLog = Mutex(WriteLog())
   package let script = ScriptState()
-  /// Starts embedded nodes and restores directories.
   package let localNodes: LocalNodes
   /// The file that keeps the lines typed at the prompt.
   package let historyFile: String?
-  /// `~/.etchrc`
-  package let startupFile: String?
+  package let startupFile: String?  // `~/.etchrc`
   /// The user and password from the ETCDCTL_ environment variables.
   package let credentials: Connection
   private let connector: @Sendable (Connection) throws -> Node
@@ -197,7 +193,6 @@ package final class Session: Sendable {
     set { state.withLock { $0.viewpoint = newValue } }
   }
 
-  /// The directory before the last `cd`.
   package var previousDirectory: [UInt8] { state.withLock { $0.previousDirectory } }
 
   /// - Parameter isInDoubt: true if an empty variable may have left out the last part of the directory's name.
@@ -221,7 +216,7 @@ package final class Session: Sendable {
 
   package func changeVariables(_ body: (inout Variables) -> Void) { state.withLock { body(&$0.variables) } }
 
-  /// Set while `txn` asks for its lines, so that Tab completes those instead of commands.
+  /// The kind of line that `txn` is asking for, so that Tab completes such lines instead of commands; otherwise nil.
   package var transactionPart: TransactionPart? {
     get { state.withLock { $0.transactionPart } }
     set { state.withLock { $0.transactionPart = newValue } }
@@ -233,17 +228,17 @@ package final class Session: Sendable {
     state.withLock { $0.revisionTimes.record(revision, at: time) }
   }
 
-  /// Forgets all revisions, because the cluster's history went back. The same numbers now stand for other writes.
+  /// Forgets all revisions after the cluster was restored to an earlier one, since their numbers now mean other writes.
   package func forgetHistory() {
     withWriteLog { $0.forgetWrites() }
     state.withLock { state in
       state.revisionTimes = RevisionTimes()
-      // Leave the revision of `at` only at the prompt, where the user can see that change.
+      // Return from a past revision (see `at`) only at the prompt, where the user can see that change.
       if mode == .prompt { state.viewpoint.revision = 0 }
     }
   }
 
-  /// The reason why remote nodes accept no writes, for the prompt: `no quorum 1/3`. Nil if they do.
+  /// The reason why remote nodes accept no writes, for the prompt: `no quorum 1/3`. Nil if they accept writes.
   package var outage: String? {
     get { state.withLock { $0.outage } }
     set { state.withLock { $0.outage = newValue } }
@@ -308,21 +303,23 @@ package final class Session: Sendable {
       }
     }
     await node.etcd.close()
+    // Look again, because a lost database file is only certain once the node has stopped.
     guard node.dataDirectory != nil else { return }
     for failure in node.etcd.embeddedStorageFailures where failure.error.is(.lostDatabase) {
       warnAfterwards(Warning(failure.text))
     }
   }
 
-  /// Makes an additional client read-only during a dry run or an atomic script, because it would bypass the overlay.
+  /// Makes an additional client read-only in a dry run or an atomic script, because its writes wouldn't be held back.
   package func guarded(_ other: any Etcd) -> any Etcd { settings.writes.isHeldBack ? ReadOnlyEtcd(other) : other }
 
+  /// The wrapper that holds writes in memory during a dry run or an atomic script; otherwise nil.
   var overlay: OverlayEtcd? {
     // Compare types first: a failing `as?` scans all protocol conformances, which noticeably slows a short script.
     type(of: etcd) == OverlayEtcd.self ? etcd as? OverlayEtcd : nil
   }
 
-  /// Wraps the client in an overlay that holds writes in memory, for `--dry-run` and `--atomic`.
+  /// Wraps the client in the ``overlay`` if the session has `--dry-run` or `--atomic`.
   func holdWritesBack() {
     state.withLock { state in
       guard state.settings.writes.isHeldBack else { return }
@@ -346,8 +343,7 @@ package final class Session: Sendable {
   /// True if `member add` may turn the standalone node into an embedded cluster. Only a typed line can do that.
   package var canGrow: Bool { node.growIntoCluster != nil && isTypedAtPrompt }
 
-  /// Turns the standalone node into an embedded cluster of one. Background jobs keep running. If this throws, nothing
-  /// has changed.
+  /// Turns the standalone node into a one-member cluster. Background jobs keep running. A failure changes nothing.
   package func growIntoCluster() async throws {
     guard let lab = try await node.growIntoCluster?() else { return }
     let observer = state.withLock { state in
@@ -411,7 +407,7 @@ package final class Session: Sendable {
     return identity
   }
 
-  /// The clusters of read-only contexts, by their names.
+  /// The clusters of read-only contexts, by name: those that the session has left, and at the prompt all defined ones.
   var guardedClusters: [String: ClusterIdentity] {
     state.withLock { state in
       let defined = state.settings.contexts.filter { conventions.guardsUnusedContexts && $1.readOnlyContext != nil }
@@ -421,6 +417,7 @@ package final class Session: Sendable {
 
   /// Ends the session, and releases its locks.
   package func end() async {
+    // Stop background programs if the script was halted, or if they use the embedded node, which is about to close.
     await jobs.backgroundPrograms.end(stopping: script.haltReason != nil || node.isDefaultForPrograms)
     await jobs.stopAll()
     console.flush()

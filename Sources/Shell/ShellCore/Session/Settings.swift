@@ -9,7 +9,7 @@ package enum WriteMode: Sendable, Equatable {
   case batched
   /// Writes are collected, and committed in one transaction at the end.
   case atomic
-  /// Writes are collected, and only shown at the end. With `runsKeptPrograms`, the programs in `let` lines still run.
+  /// Writes are collected, and only shown at the end. With `runsKeptPrograms`, programs that `let` captures still run.
   case dryRun(isAtomic: Bool = false, runsKeptPrograms: Bool = false)
 
   package var isHeldBack: Bool { self != .direct && self != .batched }
@@ -29,13 +29,10 @@ package enum WarningsAsErrors: String, CaseIterable, Sendable {
 package struct Settings: Sendable {
   package var format = OutputFormat.simple
   package var isHex = false
-  /// Prints after each command how long it took.
   var showsTiming = false
-  /// Refuses every command that may write.
   package var isReadOnly = false
   /// True if the user, rather than a context, turned on read-only mode, so that it survives switching clusters.
   package var staysReadOnly = false
-  /// Continues a script after an error.
   package var keepsGoing = false
   /// Rejects syntax that etch reads differently from a Unix shell, and expands variables in JSON and here-documents.
   package var isStrict = false
@@ -53,7 +50,6 @@ package struct Settings: Sendable {
   /// Prints a line with the status after each command of a script.
   package var showsFrames = false
   package var writes = WriteMode.direct
-  /// Colours results on a terminal.
   package var isColored = true
   /// Lays out JSON, protobuf and Kubernetes objects on a terminal.
   package var decodesValues = true

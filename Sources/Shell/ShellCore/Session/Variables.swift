@@ -15,7 +15,7 @@ package struct Variables: Sendable {
   package private(set) var parameters: Set<String> = []
   /// The variables whose value ends in an empty variable, as in `let prefix = echo /tenants/$name` with no name.
   private var openEnded: Set<String> = []
-  /// The variables that are credentials, or were computed from one or from keys.
+  /// The variables that may need hiding, with the reasons: credentials, and values computed from credentials or keys.
   package private(set) var traced: [String: TracedValue] = [:]
   /// True from the first `let` on, even if that fails. Until then, a `$` in a script is an ordinary character.
   package var areInUse = false
@@ -33,7 +33,7 @@ package struct Variables: Sendable {
   /// - Parameters:
   ///   - revision: kept as `NAME_revision`; nil if the command had none.
   ///   - source: the last word of the command, which may be the value itself.
-  ///   - trace: what is known about the value from the command.
+  ///   - trace: the evidence that the command's output is secret, and the keys that it was read from.
   package mutating func keep(
     _ value: [UInt8], revision: Int64?, as name: String, from source: Word? = nil, trace: TracedValue? = nil
   ) {
@@ -59,7 +59,7 @@ package struct Variables: Sendable {
     traced[name] = needsTracing ? trace : nil
   }
 
-  /// A mark for the name of each secret variable, so that a preview hides its value.
+  /// The names of the secret variables, marked like secret keys, so that Tab completion hides their values.
   package var secretMarks: SecretMarks {
     traced.filter(\.value.isSecret).reduce(into: SecretMarks()) { marks, variable in
       marks.mark(Array(variable.key.utf8), on: variable.value.evidence)

@@ -34,6 +34,7 @@ package struct Viewpoint: Sendable, Equatable {
     // Keep an absolute key as it is, and also a zero byte, which is etcd's mark for the first or last possible key.
     if typed.first == Self.separator || typed == [0] { return typed }
     let segments = typed.split(separator: Self.separator, omittingEmptySubsequences: false)
+    // Resolve `.` and `..` only in a name that begins with one, and not at the top level. Otherwise they are literal.
     guard !directory.isEmpty, let first = segments.first, Self.isDotSegment(first) else { return directory + typed }
     let path = Self.normalized(directory + typed)
     // A path that ends in `.` or `..` names a directory, so it gets a trailing slash, except for `/` and the top level.

@@ -118,7 +118,7 @@ extension Session {
     console.writeAtOnce(Warning.label + message + "\n")
   }
 
-  /// Throws once if ``warnAfterwards(_:)`` has reported an error.
+  /// Throws if ``warnAfterwards(_:)`` has turned a warning into an error since the last call.
   func checkLateWarning() throws(ExitAfterReport) {
     guard let problem = script.takeLateWarning() else { return }
     throw ExitAfterReport(status: problem.status, summary: problem)

@@ -28,7 +28,7 @@ package enum WriteBan: Sendable {
     }
   }
 
-  /// For a command that learns only while it runs whether it will write.
+  /// The ban for a running command, which may learn only now that it is going to write. Nil if it may write.
   package init?(for invocation: Invocation) {
     self.init(invocation.session.settings, invocation.viewpoint)
     if case .past(let revision) = self, invocation.isGiven(Revision.read) { self = .revisionFlag(revision: revision) }

@@ -37,7 +37,7 @@ package struct WriteLog: Sendable {
     hasForgottenWrites = true
   }
 
-  /// Puts the current journal aside, and restores that of `new`. `old` is nil for an embedded node, which is gone.
+  /// Puts the current journal aside, and restores that of `new`. `old` is nil for an embedded node, whose journal ends.
   mutating func switchCluster(from old: Cluster?, to new: Cluster) {
     hasForgottenWrites = false
     if let old { previousClusters.append((old, journal)) }
@@ -62,7 +62,7 @@ extension Session {
     return viewpoint.directory.isEmpty ? [export] : ["cd", export]
   }
 
-  /// Remembers the writes of a command, as a part of the line that was typed.
+  /// Adds a command's writes to the journal, labelled with the typed line that they belong to.
   func record(_ write: consuming RecordedWrite) {
     var write = write
     let journal = withWriteLog { log in

@@ -25,7 +25,7 @@ package final class Command: Sendable {
   let exceptions: (@Sendable (CommandTable.Parsed) -> Effects)?
   let flagsWithEffects: [Flag]
   let resolver: ArgumentResolver
-  /// The kind of result, which decides the formats that the command takes.
+  /// The kind of result, which decides the output formats that the command supports.
   package let output: CommandOutput.Kind
   package let place: Place
   package let syntax: Syntax
@@ -35,7 +35,7 @@ package final class Command: Sendable {
   package let arityMessage: String?
   /// Returns the request of a line that does nothing but put or delete one key, for `--batch`; nil for other lines.
   let plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)?
-  /// The options that the body reads, for the checks of a script; nil for a command without any.
+  /// The type into which the command parses its arguments, so that `--check` can validate them; nil if it has none.
   let optionsType: (any CommandOptions.Type)?
   package let run: @Sendable (Invocation) async throws -> Void
 
@@ -95,7 +95,6 @@ package final class Command: Sendable {
     case offline
     /// Needs a node, unless the line names a file.
     case nodeOrFile
-    /// Only on remote nodes.
     case remote
     /// Only on an embedded cluster, whose nodes and network can be controlled.
     case lab
@@ -165,7 +164,7 @@ package final class Command: Sendable {
   /// True if the command runs another command, as `time` and `let` do.
   var wraps: Bool { syntax == .wrapper || syntax == .assignment }
 
-  /// True for `log` and `diff`, which start at `--rev` and end at the revision of `at`.
+  /// True for `log` and `diff`, which show the history from `--rev` up to the revision that the session is viewing.
   var readsHistory: Bool { effects.isEmpty && parameters.contains { $0.kind == .revision } }
 
   /// True if the command parses the word as a flag. A negative number may be a revision or a value instead.
@@ -180,7 +179,7 @@ package final class Command: Sendable {
   /// The parameter of the argument at a position. The last one may take several.
   package func parameter(at index: Int) -> Parameter { parameters[min(index, parameters.count - 1)] }
 
-  /// True if all parameters are keys and values, which need no check.
+  /// True if all parameters are keys and values. Any bytes are valid for those, so the parser skips their checks.
   let takesOnlyKeysAndValues: Bool
   package let minimumWords: Int
   package let maximumWords: Int

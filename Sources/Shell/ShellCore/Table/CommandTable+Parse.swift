@@ -14,7 +14,7 @@ extension CommandTable {
     package var redirection: Redirection?
     private(set) var nesting: Nesting?
 
-    /// Boxed, because few lines have these, and every line is copied several times.
+    /// Holds `inner` and `aliasUse` on the heap, because few lines have them, and every line is copied several times.
     final class Nesting: Sendable {
       let inner: Parsed?
       let aliasUse: Statement?
@@ -44,9 +44,8 @@ extension CommandTable {
     }
   }
 
-  /// Parses a line into a command, its flags and its positional words, as pflag does: flags may stand anywhere, also
-  /// before the command's name, `--` ends them, shorthands may be combined, and a value follows `=` or is the next
-  /// word.
+  /// Parses a line into a command, its flags and its positional words, as pflag does: flags may stand anywhere, even
+  /// before the command, `--` ends them, shorthands may be combined, and a value follows `=` or is the next word.
   ///
   /// - Parameter globals: flags that every command accepts here; nil for ``commonFlags``.
   package func parse(_ words: [Word], globals: [Flag]? = nil) throws(ShellError) -> Parsed {
@@ -78,7 +77,7 @@ extension CommandTable {
       return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: earlyFlags, end: position)
     }
     let name = canonicalFirstWord(first.text)
-    let family = family(name)
+    let family = family(name)  // The subcommands, such as `lease grant` for `lease`.
     let command: Command
     if !family.isEmpty {
       let afterFirst = (position, earlyFlags)
@@ -99,7 +98,8 @@ extension CommandTable {
     } else if let found = self[name] {
       command = found
     } else {
-      // Report a word such as `\q` as an unknown command. `checkTyping` would advise quoting it, which can't help.
+      // Report a word that lost a backslash, such as `\q`, as an unknown command. `checkTyping` would advise quoting
+      // the word, which can't help.
       if let typed = first.sourceIfLossy { throw unknownCommand(Word(typed, line: first.line, column: first.column)) }
       if !first.isFromCommandLine { try first.checkTyping() }
       if let meant = first.plainFlag { throw Self.typographicDash(first, meant) }
@@ -146,7 +146,7 @@ extension CommandTable {
     throw ShellError("-h stands for --help in etch", remedy: remedy, at: word)
   }
 
-  /// True for `help --ssh`. A flag with a value, as in `help --write-out=json`, still applies to `help`.
+  /// True if `help` is asked to explain a flag, as in `help --ssh`. A flag with a value still applies to `help` itself.
   package func asksAboutFlag(_ command: Command, _ words: ArraySlice<Word>) -> Bool {
     guard words.count == 1, let word = words.first, word.looksLikeFlag, program == .etch, command.name == "help" else {
       return false
@@ -161,7 +161,7 @@ extension CommandTable {
     return self[name] != nil || !family(name).isEmpty
   }
 
-  /// True if the words are a command's name, perhaps after flags.
+  /// True if the words are a command's name, or flags followed by a one-word name.
   func endsInName(_ words: ArraySlice<Word>) -> Bool {
     guard let first = words.first, let last = words.last else { return false }
     guard words.count == 1 || first.looksLikeFlag else { return self["\(first.text) \(last.text)"] != nil }
@@ -214,8 +214,7 @@ extension CommandTable {
   ///
   /// - Parameters:
   ///   - known: the flags to read into `flags`.
-  ///   - others: receives a command's own flag, with its value. Only the command's name, which follows, decides whether
-  ///     the command has it.
+  ///   - others: receives any other flag with its value, to be read again once the command is known.
   package func readEarlyFlag(
     _ words: ArraySlice<Word>, _ position: inout Int, _ known: [Flag], into flags: inout FlagValues,
     others: inout [Word]
@@ -238,7 +237,6 @@ extension CommandTable {
 }
 
 extension CommandTable.Parsed {
-  /// The number of words before `--`.
   package var leadingWordCount: Int { wordsBeforeDashes ?? words.count }
 
   private var hasFlagThatTakesCommand: Bool { command.flags.contains { $0.role == .command && flags.isGiven($0) } }
@@ -296,6 +294,7 @@ extension CommandTable.Parsed {
       throw .badArguments(
         command.arityMessage ?? plainMessage, plainly: plainMessage, usage: command.usage, at: first)
     }
+    // Allow extra words if the command takes several names, unless one of them is a separator such as `;`.
     if words.count > command.maximumWords, !command.takesSeveralNames || commandSeparator != nil {
       throw tooManyArguments()
     }
@@ -319,8 +318,8 @@ extension CommandTable.Parsed {
     return words.map(\.text).last { OutputFormat(rawValue: $0) != nil }
   }
 
-  /// True if the extra words could be parts of other arguments. A word that begins with a slash is taken for another
-  /// key, unless it continues a value.
+  /// True if the extra words could be the rest of arguments with unquoted spaces. A word that begins with a slash is
+  /// taken for another key, unless it continues a value.
   private var mayLackQuotes: Bool {
     guard command.parameters.contains(where: \.mayContainSpaces) else { return false }
     let continuationCount = words.indices.dropFirst().count { index in

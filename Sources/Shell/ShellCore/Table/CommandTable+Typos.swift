@@ -12,6 +12,7 @@ extension CommandTable {
     for word in words {
       areFlagsOver = areFlagsOver || word.bytes == [UInt8(ascii: "-"), UInt8(ascii: "-")]
       if program == .etch, !word.isFromCommandLine {
+        // After `--`, check only the words that would lose quotes or backslashes.
         let losesQuotesOrBackslashes = word.sourceIfLossy != nil
         if !areFlagsOver || losesQuotesOrBackslashes { try word.checkTyping() }
       } else if !areFlagsOver, let meant = word.plainFlag, Self.isFlag(meant, among: flags() + GlobalFlags.all) {

@@ -24,7 +24,7 @@ extension CommandTable {
     if ProgramName(rawValue: word.text) != nil {
       return unknown(remedy: "type the command without the leading `\(word.text)`")
     }
-    if word.text == ">" || word.text.hasPrefix("etch:") {
+    if word.text == ">" || word.text.hasPrefix("etch:") {  // Parts of etch's prompt.
       return unknown(remedy: "if you copied this line, leave out the prompt")
     }
     if word.looksLikeEndpoint {
@@ -51,6 +51,7 @@ extension CommandTable {
     if !word.isFromCommandLine, GlobalFlags.remote.contains(where: { $0.variable == name }) {
       error.remedy = "a variable does not change the cluster; use `connect ENDPOINTS` or `use CONTEXT`"
     } else if !word.isFromCommandLine, ["$(", "`"].contains(where: value.trimmingPrefix("'").hasPrefix) {
+      // The value is a command substitution, perhaps inside the quotes that were added to it.
       error.remedy = "to store the result of a command, use `let NAME = COMMAND`, or `let NAME = !PROGRAM`"
     } else if word.isFromCommandLine || Secrets.isSecretName(name.utf8) {
       // Suggest no ready-made command: `let` is unavailable on the command line, and a secret must not be printed.

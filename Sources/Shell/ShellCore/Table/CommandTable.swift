@@ -1,6 +1,6 @@
 import ShellFlags
 
-/// All commands, by name and alias.
+/// All commands, by name and alias. Commands that share their first word, such as those of `lease`, form a family.
 package final class CommandTable: Sendable {
   package let commands: [Command]
   /// The program's name, which decides how unknown commands are reported.
@@ -8,7 +8,6 @@ package final class CommandTable: Sendable {
   /// The names of the commands that help lists; nil for all.
   package let listed: Set<String>?
   private let byName: [String: Command]
-  /// `lease` -> `lease grant`, `lease revoke`, …
   private let families: [String: [Command]]
   /// The commands that have no subcommands, by the bytes of their names. Most lines need only this lookup.
   let singleWordCommands: [[UInt8]: Command]

@@ -7,21 +7,22 @@ package struct Parameter: Sendable {
   package let kind: Kind
   package let use: KeyUse
   package private(set) var subject = Subject.keys
-  /// The advice for an argument of the wrong kind.
+  /// The advice to show for an argument of the wrong kind.
   private let remedy: String?
   package let isOptional: Bool
   /// Takes all remaining words, at least one unless it is optional. Only the last parameter may be repeated.
   package let isRepeated: Bool
   /// True for a user name that may be followed by a password, which must then be hidden.
   private(set) var isAccount = false
-  /// True if this is the ``start`` parameter.
+  /// True for the starting revision that ``start`` creates.
   private(set) var isStart = false
   /// True if the argument is a prefix even without `--prefix`.
   private(set) var isPrefix = false
   private(set) var isRepeatedAtPrompt = false
   /// True if the command reads the argument as a pattern, even in quotes and in a script.
   private(set) var isPattern = false
-  /// True if the command sends the name as typed, and looks at similar names only if that key is missing.
+  /// True if the prompt skips its check for a mistyped name. The command first requests the key exactly as typed, and
+  /// looks for similar names only if that key is missing.
   private(set) var isTriedAsTyped = false
 
   /// The kind of word, which decides how it is checked and completed.
@@ -49,11 +50,9 @@ package struct Parameter: Sendable {
     /// The number of a background watch.
     case watch
     case file
-    /// A decimal number.
     case integer
     /// Go's notation, such as `1m30s`, or plain seconds.
     case duration
-    /// One of these words.
     case choice([String])
     case url
     case endpoint
@@ -61,7 +60,6 @@ package struct Parameter: Sendable {
     case context
     /// The name of a command, with one or two words.
     case command
-    /// Any other text.
     case text
   }
 
@@ -72,7 +70,7 @@ package struct Parameter: Sendable {
     case lock
     /// The range of a permission, which is a single key unless a flag or another argument extends it.
     case permission
-    /// What a permission allows.
+    /// The type of a permission, such as read or write.
     case access
     /// A pattern that the command matches against keys.
     case keyPattern
@@ -207,7 +205,7 @@ extension Parameter {
       throw .badArguments("the file name is empty", at: word)
     case .revision where isStart:
       guard TypedRevision(word.bytes, withTimes: true) != nil else { throw .badRevision(word, withTimes: false) }
-    // A single choice is a keyword, such as the `=` of `let`, which is checked elsewhere.
+    // Skip a single choice, because it is a keyword that is checked elsewhere, such as the `=` of `let`.
     case .choice(let choices) where choices.count > 1:
       guard choices.contains(word.text) else { throw refuse("expected one of \(choices.joined(separator: ", "))") }
     case .key, .directory, .pastKey, .revision, .value, .member, .node, .nodeGroups, .user, .role, .file, .url,

@@ -5,7 +5,7 @@ import ShellFlags
 enum CompletionScript: String, CaseIterable {
   case bash, zsh, fish, powershell
 
-  /// The script's name in `completions/`, which each shell prescribes.
+  /// The script's file name in `completions/`, in the form that its shell prescribes.
   var fileName: String {
     switch self {
     case .bash: "etch.bash"
@@ -31,7 +31,7 @@ struct CompletionScriptWriter {
   let table: CommandTable
   let serveFlags: [Flag]
 
-  /// The program's name, also in the names of the script's functions.
+  /// The program's name, which is also a part of the names of the script's functions.
   var name: String { table.program.rawValue }
 
   /// The flags that are accepted only before the command.
@@ -65,7 +65,7 @@ struct CompletionScriptWriter {
 
   static let serve = "serve"
 
-  /// The first words that are not commands of the shell.
+  /// The commands of the etch executable that are not in the command table.
   var programWords: [(word: String, summary: String)] {
     if table.program != .etch { return [] }
     return [(Self.serve, "Runs a node as its own process, with etcd's flags"), ("manual", "Prints the manual page")]
@@ -85,7 +85,7 @@ struct CompletionScriptWriter {
     return words + [HelpPage.all] + Command.Group.allCases.map { "@\($0.rawValue)" } + ManualPage.topics.map(\.name)
   }
 
-  /// Lists the contexts in `~/.etchrc`.
+  /// A shell command that prints the names of the contexts in `~/.etchrc`.
   static let listContexts =
     #"sed -n 's/^[[:blank:]]*context[[:blank:]]\{1,\}\([^[:blank:]]*\).*/\1/p' ~/.etchrc 2>/dev/null"#
 

@@ -1,7 +1,7 @@
 import ShellFlags
 
 extension CompletionScriptWriter {
-  /// The fish script. Its condition `…_after WORDS` holds directly after those words, and `…_at WORDS` anywhere later.
+  /// The fish script. `__etch_after WORDS` is true directly after those words, and `__etch_at WORDS` anywhere later.
   var fish: String {
     var text = """
       # fish completion for \(name), written by `\(name) completion fish`.

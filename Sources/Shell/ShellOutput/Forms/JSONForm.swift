@@ -7,7 +7,7 @@ import SwiftProtobuf
 /// `-w json`: the output of Go's encoding/json for etcd's structs: one line, base64 for bytes, plain numbers for IDs,
 /// and no zero fields where the struct's tag omits them.
 struct JSONForm {
-  /// Writes member IDs in hexadecimal. etcdctl 3.7 does so in all member commands, and older ones in `member list`.
+  /// Writes member IDs in hexadecimal. etcdctl 3.7 does so in all member commands, older ones only in `member list`.
   var hex = false
   var release = MinorVersion.etcd35  // The etcdctl release whose output to match.
 

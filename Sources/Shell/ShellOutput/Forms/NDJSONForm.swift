@@ -2,8 +2,7 @@ import Essentials
 import EtcdAPI
 import GoText
 
-/// `-w ndjson`: one JSON object on each line for a key, event, member, endpoint, lease or alarm, for tools such as
-/// `jq`.
+/// `-w ndjson`: one line of JSON for each key, event, member, endpoint, lease or alarm, for tools such as `jq`.
 ///
 /// Unlike etcd's JSON it is readable: keys and values are strings (`key_base64`, `value_base64` if they are not UTF-8),
 /// and IDs are hexadecimal strings, because many JSON parsers lose digits of 64-bit numbers.

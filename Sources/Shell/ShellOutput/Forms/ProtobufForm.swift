@@ -16,7 +16,7 @@ struct ProtobufForm {
     case .put(let response): response
     case .deleteRange(let response): response
     case .txn(let response): response
-    case .watch(let response, _):
+    case .watch(let response, _):  // etcdctl copies only these fields.
       WatchResponse.with {
         if response.hasHeader { $0.header = response.header }
         $0.events = response.events

@@ -38,7 +38,7 @@ struct TerminalForm: KeyLines {
     }
   }
 
-  /// Writes an event on one line, with its revision. Values that don't fit there follow below.
+  /// Writes `prefix` (the watch's number and the time) and an event on one line. Values that don't fit follow below.
   ///
   ///     [1] 15:24:07 PUT /app/port@10427 = 9
   ///     [1] 15:24:09 PUT /app/config@10428
@@ -70,7 +70,7 @@ struct TerminalForm: KeyLines {
   private func inlineText(_ value: Data) -> String {
     let text = Quoting.pastable(value, keepsLines: true)
     if text.isEmpty { return "''" }
-    let isEscaped = text.hasPrefix("$'")
+    let isEscaped = text.hasPrefix("$'")  // `pastable` quotes binary values as $'…'.
     return style.decodes && isEscaped ? readable(value).escapingControls : text
   }
 

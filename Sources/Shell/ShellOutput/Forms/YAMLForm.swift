@@ -30,7 +30,7 @@ package struct YAMLForm {
         if event.hasPrevKv { write(event.prevKv, label: "before \(label)", to: &out) }
         if event.type == .delete { out.line("--- # \(label)") } else { write(event.kv, label: label, to: &out) }
       }
-    default:
+    default:  // Convert each line of NDJSON to a YAML document.
       var lines = ByteWriter()
       NDJSONForm().write(output, to: &lines)
       for line in lines.bytes.split(separator: UInt8(ascii: "\n")) {

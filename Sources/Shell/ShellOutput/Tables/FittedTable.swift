@@ -13,7 +13,7 @@ package struct FittedTable {
   }
 
   private struct Column {
-    let position: Int
+    let position: Int  // The index of the column's field in a row.
     let heading: String
     let rule: TableLayout.Column
     var cells: [String] { didSet { width = Self.width(of: cells, under: heading) } }
@@ -40,7 +40,7 @@ package struct FittedTable {
   private static let gap = 2
 
   private let rows: [[Records.Field]]
-  private let remedy: String?
+  private let remedy: String?  // Tells the user how to see what didn't fit.
   private let limit: Int  // The width of the terminal.
   private var columns: [Column] = []
   /// The dropped columns, most important first.
@@ -76,6 +76,7 @@ package struct FittedTable {
 
   private func total(_ width: (Column) -> Int) -> Int { columns.reduce(-Self.gap) { $0 + width($1) + Self.gap } }
 
+  /// Drops columns of at most `priority`, lowest and rightmost first, until the table fits with these column widths.
   private mutating func dropColumns(upTo priority: TableLayout.Priority, measuring width: (Column) -> Int) {
     while total(width) > limit, columns.count > 1, let lowest = columns.map(\.rule.priority).min(), lowest <= priority,
       let index = columns.lastIndex(where: { $0.rule.priority == lowest })
@@ -84,7 +85,7 @@ package struct FittedTable {
     }
   }
 
-  /// Gives the space beyond the minimum widths to the most important columns.
+  /// Shortens long cells. Space beyond the minimum widths goes to the most important columns first.
   private mutating func shortenCells() {
     var spare = limit - total(\.minimumWidth)
     for index in columns.indices.sorted(by: { columns[$0].rule.priority > columns[$1].rule.priority }) {

@@ -6,7 +6,7 @@ extension String {
   }
 
   private var withPaddedNumbers: String {
-    let digitCount = 20
+    let digitCount = 20  // Enough for any 64-bit number.
     var padded = ""
     var rest = self[...]
     while !rest.isEmpty {

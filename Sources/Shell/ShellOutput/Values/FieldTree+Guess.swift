@@ -43,7 +43,7 @@ extension ProtobufFields {
 
   private func containsText(depth: Int) -> Bool {
     fields.contains { _, value in
-      guard case .bytes(let bytes) = value, bytes.count > 1 else { return false }
+      guard case .bytes(let bytes) = value, bytes.count > 1 else { return false }  // Ignores single bytes.
       if bytes.isText { return true }
       guard depth < FieldTree.maximumDepth, let nested = ProtobufFields(bytes) else { return false }
       return nested.containsText(depth: depth + 1)

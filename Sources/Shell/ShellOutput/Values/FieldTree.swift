@@ -23,7 +23,6 @@ indirect enum FieldTree: Sendable, Equatable {
     }
   }
 
-  /// True for an empty text, and for a message or list without elements.
   var isEmpty: Bool {
     switch self {
     case .text(let text): text.isEmpty

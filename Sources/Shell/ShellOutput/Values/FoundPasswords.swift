@@ -5,7 +5,7 @@ import ShellLanguage
 struct FoundPasswords {
   /// The minimum length of a password that is matched as a substring. Shorter ones would match by chance.
   private static let minimumSubstringLength = 6
-  private static let minimumWordLength = 4
+  private static let minimumWordLength = 4  // Shorter passwords match only an entire field.
   /// The maximum number of substrings for which it is fast enough to search every field.
   private static let countMax = 1000
 
@@ -21,13 +21,14 @@ struct FoundPasswords {
 
   var areTooMany: Bool { substrings.count > Self.countMax }
 
+  /// Collects the passwords in a secret field, at any depth. `evidence` is the reason why the field counts as secret.
   mutating func add(from secret: Document, on evidence: SecretEvidence) {
     guard let text = secret.bytes else {
       for field in secret.items ?? secret.members?.map(\.value) ?? [] { add(from: field, on: evidence) }
       return
     }
     if secret.meaning == .text, !text.isEmpty { wholeTexts.insert(text) }
-    // A field with a credential's name is a password as a whole, unless it is a short non-string such as `true`.
+    // If the field's name suggests a credential, its value is a password, unless it is a short non-string like `true`.
     let isPassword = evidence == .name && (secret.meaning == .text || text.count >= Self.minimumSubstringLength)
     for password in Secrets.passwords(in: text) + (isPassword ? [text[...]] : []) {
       if password.count >= Self.minimumSubstringLength {

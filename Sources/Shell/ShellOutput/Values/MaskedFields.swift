@@ -19,9 +19,8 @@ package struct MaskedFields {
   private var placeholderNumbers: [[UInt8]: Int] = [:]
   private var passwords: FoundPasswords
 
-  /// Returns nil if the values can only be hidden as a whole. `old` is nil for a new key.
-  ///
-  /// - Parameter inserted: the secrets that variables have put into the new value, including empty ones.
+  /// Returns nil if the secrets can't be masked one by one, so that the values must be hidden entirely. `old` is nil
+  /// for a new key. `inserted` has the secrets that shell variables put into the new value, including empty ones.
   init?(from old: Data?, to new: Data, named key: Data, inserted: [[UInt8]]) {
     self.insertedSecrets = inserted
     passwords = FoundPasswords(known: inserted.filter { !$0.isEmpty })
@@ -69,12 +68,13 @@ package struct MaskedFields {
   private func hasInsertedSecretsIntact(_ document: Document) -> Bool {
     let fields = Self.leaves(of: FieldChange(path: [], new: document))
     return insertedSecrets.filter { !$0.isEmpty }.allSatisfy { secret in
+      // The secret must occur in the values at least as often as it was inserted.
       let count = fields.map { ($0.new?.bytes ?? []).ranges(of: secret).count }.reduce(0, +)
       return count >= insertedSecrets.count { $0 == secret } && !fields.contains { $0.name.utf8.contains(secret) }
     }
   }
 
-  /// Parses a value, replaces its secrets, and records its format and passwords. Nil if it must be hidden as a whole.
+  /// Parses a value, replaces its secrets, and records its format and passwords. Nil if it must be hidden entirely.
   private mutating func parseAndRedact(_ value: Data, named key: Data) -> Document? {
     guard let structured = StructuredValue(value) else { return nil }
     var root = Secrets.rootName(forKey: key)
@@ -87,6 +87,7 @@ package struct MaskedFields {
       if [.withinTopic, .location].contains(SecretName(key)) { root = Array(key) }
     }
     let document = structured.document
+    // Give up on a Kubernetes Secret manifest, on duplicate field names, and on names that may contain a secret.
     guard document["kind"]?.string != "Secret", document.repeatedMember == nil, !Secrets.hasSecretInName(document)
     else { return nil }
     return Secrets.replacingSecrets(in: document, named: root) { secret, evidence in
@@ -97,7 +98,7 @@ package struct MaskedFields {
     }
   }
 
-  /// Splits an added or removed map or list into its fields.
+  /// Splits an added or removed map or list into its fields. Scalars and empty collections (`valueCount` 1) stay whole.
   private static func leaves(of change: FieldChange) -> [FieldChange] {
     guard change.old == nil || change.new == nil, let whole = change.old ?? change.new, whole.valueCount > 1 else {
       return [change]
@@ -121,7 +122,8 @@ package struct MaskedFields {
     func shown(_ field: Document, isHidden: Bool) -> Document {
       isHidden && field.bytes != [] ? .plain(Secrets.mask) : field.maskingScalars(where: isSecret)
     }
-    // If variables inserted secrets, their earlier values are unknown, so hide every old field that may have held one.
+    // The earlier values of inserted secrets are unknown, so hide every old field that may have held a secret. That
+    // spares only a non-string scalar that has no list index in its path and still has a value after the change.
     let wasTextOrContainer = change.old?.bytes == nil || change.old?.meaning == .text
     let hasListIndex = change.path.contains { if case .item(let name) = $0 { Int(name) != nil } else { false } }
     let isGone = change.new == nil || change.new?.bytes == []

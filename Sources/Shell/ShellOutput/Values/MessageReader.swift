@@ -25,7 +25,7 @@ public struct MessageReader: Sendable {
   }
 
   private func tree(_ values: [ProtobufFields.Value], of field: MessageSchema.Field, _ depth: Int) -> FieldTree {
-    if !field.isRepeated { return tree(values.last!, field.kind, depth) }
+    if !field.isRepeated { return tree(values.last!, field.kind, depth) }  // In protobuf, the last value wins.
     return .list(values.map { tree($0, field.kind, depth) })
   }
 

@@ -12,11 +12,12 @@ public enum FragileForm: Sendable {
 
   /// Nil for plain text, and for bytes of unknown meaning.
   public init?(of value: Data) {
+    var isBinary: Bool { Quoting.pastable(value, keepsLines: true).hasPrefix("$'") }  // Binary data is quoted as $'…'.
     if value.starts(with: "k8s\0".utf8) || EncryptedValue(value) != nil || value.starts(with: Document.cborMark) {
       self = .kubernetes
     } else if PrettyJSON.isObjectOrArray(value) {
       self = .json
-    } else if Quoting.pastable(value, keepsLines: true).hasPrefix("$'"), FieldTree(guessing: Array(value)[...]) != nil {
+    } else if isBinary, FieldTree(guessing: Array(value)[...]) != nil {
       self = .protobuf
     } else {
       return nil

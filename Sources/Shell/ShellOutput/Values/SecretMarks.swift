@@ -10,8 +10,8 @@ package struct SecretMarks: Sendable {
   package typealias Key = [UInt8]
 
   private struct Mark: Equatable {
-    var evidence: SecretEvidence
-    /// The secrets within the value; empty if they are unknown, or if the whole value is one.
+    var evidence: SecretEvidence  // How strong the reason to hide the value is.
+    /// The secrets within the value; empty if they are unknown, or if the entire value is a secret.
     var secrets: [TracedValue]
   }
 
@@ -21,7 +21,7 @@ package struct SecretMarks: Sendable {
     var copyFingerprint: Int?
   }
 
-  /// The writes to a key that used a secret variable whose value was empty.
+  /// The writes to one key in which a secret variable was empty, as in `put KEY joe:$PASSWORD` without a password.
   private struct EmptySecretWrites {
     var evidence = SecretEvidence.none
     /// The values that were built from the empty secret, and so have nothing to hide.
@@ -42,7 +42,7 @@ package struct SecretMarks: Sendable {
 
   // MARK: Recording
 
-  /// Hides all values of the key from now on, including the one that a write replaces.
+  /// Hides all values of the key from now on, including the old value that a write replaces.
   package mutating func mark(_ key: Key, on evidence: SecretEvidence, containing secrets: [TracedValue] = []) {
     var mark = Mark(evidence: evidence, secrets: secrets)
     // If the key was marked differently before, it is unknown which secrets a value has, so hide the whole value.
@@ -58,7 +58,7 @@ package struct SecretMarks: Sendable {
     emptySecretWrites[key] = writes
   }
 
-  /// - Parameter copy: the key's new value, if that is a source's value unchanged.
+  /// Records that the key's value came from the keys `sources`. `copy` is the new value, if it was copied unchanged.
   package mutating func link(_ key: Key, to sources: Set<Key>, copying copy: Data?) {
     keyLinks[key, default: Sources()].keys.formUnion(sources.subtracting([key]))
     if let copy { keyLinks[key]?.copyFingerprint = copy.fingerprint() }
@@ -76,12 +76,12 @@ package struct SecretMarks: Sendable {
     marks.isEmpty ? .none : marks[Array(key)]?.evidence ?? .none
   }
 
-  /// The known secrets within the key's value. Empty for a marked key means that the whole value must be hidden.
+  /// The known secrets within the key's value. If a marked key has none, its entire value must be hidden.
   func secrets(at key: Key, withAtLeast minimum: SecretEvidence) -> [[UInt8]] {
     (marks[key]?.secrets ?? []).filter { $0.evidence >= minimum }.map(\.bytes)
   }
 
-  /// The evidence from the marks and names of the keys that the value came from.
+  /// The evidence from the keys that the value came from: their marks and, across a prefix link, also their names.
   func inheritedEvidence(for value: Data, at key: some Collection<UInt8>) -> SecretEvidence {
     if keyLinks.isEmpty, prefixLinks.isEmpty { return .none }
     let (sources, formerNames) = ancestors(of: Array(key))

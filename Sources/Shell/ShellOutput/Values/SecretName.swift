@@ -8,13 +8,13 @@ import StoredValues
 enum SecretName {
   /// `db_pass`, or anything below `/secrets`.
   case credential
-  /// `jwt`, `masterauth`: a credential, or else a service or a group of settings.
+  /// `jwt`, `masterauth`: may name a credential, but also a service or a group of settings.
   case topic
-  /// `/auth/admin`, `jwt_prod`
+  /// `/auth/admin`, `jwt_prod`: a topic is part of the name, but not its last word.
   case withinTopic
-  /// `password_file`, `token_url`: where a credential is, unless someone has put the credential itself here.
+  /// `password_file`, `token_url`: says where a credential is, though the value may be the credential itself.
   case location
-  /// `tenant_id`: a generated value is expected here.
+  /// `tenant_id`: a random-looking value is normal here, and no sign of a secret.
   case identifier
   case ordinary
 
@@ -64,7 +64,7 @@ enum SecretName {
     let wordsBySegment = segments.map(Self.words)
     let words = Array(wordsBySegment.joined())
     let last = words.last ?? ""
-    func parent(of index: Int) -> String { wordsBySegment[..<index].last?.last ?? "" }
+    func parent(of index: Int) -> String { wordsBySegment[..<index].last?.last ?? "" }  // The directory's last word.
     let credentialIndex = segments.indices.first {
       Self.isCredentialName(segments[$0], words: wordsBySegment[$0], after: parent(of: $0))
     }
@@ -95,6 +95,7 @@ enum SecretName {
     topicEndings.contains(where: word.hasSuffix) && !unrelatedWords.contains(word)
   }
 
+  /// True if a segment only describes a credential, as `password_file`, `token_ttl` and `max_tokens` do.
   private static func isCredentialMetadata(_ words: [String], after parent: String) -> Bool {
     guard let first = words.first, let last = words.last else { return false }
     if locations.contains(last) { return !isSecretAddress(words, after: parent) }
@@ -108,6 +109,7 @@ enum SecretName {
     addresses.contains(words.last ?? "") && (words + [parent]).contains { $0.hasSuffix("webhook") || $0 == "secret" }
   }
 
+  /// True if a path segment suggests a credential. `parent` is the last word of the segment before it.
   private static func isCredentialName(_ segment: ArraySlice<UInt8>, words: [String], after parent: String) -> Bool {
     if words == ["private"] || words == ["webhooks"] || isSecretAddress(words, after: parent) { return true }
     if !maySuggestSecret(segment) || unrelatedWords.contains(words.joined()) { return false }
@@ -118,6 +120,7 @@ enum SecretName {
       guard let ending = ["key", "keys"].first(where: word.hasSuffix), previous != "public" else { return false }
       let textBeforeKey = (previous + word).dropLast(ending.count)  // Ends in `api` for both `api_key` and `apikey`.
       if kindsOfKey.contains(where: textBeforeKey.hasSuffix) { return true }
+      // After any other word, `key` counts only as in `server.key` or `stripe_key`, and not as in `sort-key`.
       return word == "key" && [".key", "_key", "_KEY"].contains { segment.contains($0.utf8) }
     }
   }

@@ -1,7 +1,8 @@
 import Essentials
 import ShellLanguage
 
-/// Decides which values previews and errors hide. `--show-secrets` and the session's marks override ``Secrets``.
+/// Decides which values are hidden in previews and errors: those that ``Secrets`` suspects, those of keys to which the
+/// session has written a secret (`marks`), and copies of them. With `--show-secrets`, nothing is hidden.
 ///
 /// In each method, `minimum` is the weakest evidence that hides a value. An empty value is never hidden.
 package struct SecretPolicy: Sendable {
@@ -40,7 +41,7 @@ package struct SecretPolicy: Sendable {
   package func markedEvidence(for value: Data, named name: some Collection<UInt8>) -> SecretEvidence {
     let inherited = max(
       marks.inheritedEvidence(for: value, at: name), marks.evidenceFromEmptySecrets(for: value, at: name))
-    // Cap inherited evidence at `.name`, because anything more would change the output of `set` and `rm` in scripts.
+    // Cap inherited evidence at `.name`, as the stronger `.variable` would change what `set` and `rm` print in scripts.
     return max(marks.evidence(at: name), min(inherited, .name))
   }
 
@@ -50,10 +51,11 @@ package struct SecretPolicy: Sendable {
   package func changedFields(from old: Data?, to new: Data?, named key: Data, on minimum: SecretEvidence = .appearance)
     -> MaskedFields?
   {
+    // Give up if the key's name is secret, or the new value is a copy, came from a secret, or may be an old secret.
     guard let new, !Secrets.isSecretName(key), !marks.isCopy(new, at: Array(key)),
       marks.inheritedEvidence(for: new, at: key) < minimum, !mayHoldOldSecret(new, named: key, on: minimum)
     else { return nil }
-    var inserted = marks.secrets(at: Array(key), withAtLeast: minimum)
+    var inserted = marks.secrets(at: Array(key), withAtLeast: minimum)  // Secrets that came from variables.
     if inserted.isEmpty, marks.evidence(at: key) >= minimum { return nil }  // The whole value is marked.
     if let old {
       guard marks.inheritedEvidence(for: old, at: key) < minimum else { return nil }
@@ -66,7 +68,7 @@ package struct SecretPolicy: Sendable {
   private func isSecret(_ value: Data, named name: some Collection<UInt8>, on minimum: SecretEvidence) -> Bool {
     if showsSecrets || value.isEmpty { return false }
     if marks.evidence(at: name) >= minimum || marks.inheritedEvidence(for: value, at: name) >= minimum { return true }
-    if minimum == .appearance { return Secrets.isSecret(value, named: name) }
+    if minimum == .appearance { return Secrets.isSecret(value, named: name) }  // Also hides oversized values.
     return Secrets.evidence(for: value, named: name) >= minimum
   }
 

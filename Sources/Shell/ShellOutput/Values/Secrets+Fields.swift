@@ -5,7 +5,7 @@ import StoredValues
 
 // The secrets among the fields of a document.
 extension Secrets {
-  /// A JSON map or list in which the secret fields are masked; nil if the value can only be hidden as a whole.
+  /// A JSON map or list in which the secret fields are masked; nil if the value must be hidden entirely.
   static func maskingFields(in value: Data, named name: some Collection<UInt8>) -> String? {
     guard KubernetesObject(value) == nil, let document = jsonDocument(in: value, named: name) else { return nil }
     var passwords = FoundPasswords()
@@ -16,6 +16,7 @@ extension Secrets {
     return passwords.areTooMany ? nil : try? masked.maskingScalars(where: passwords.occur).json()
   }
 
+  /// Parses a JSON map or list, to be judged field by field. Nil if it is too large or the key's name is secret.
   static func jsonDocument(in value: Data, named name: some Collection<UInt8>) -> Document? {
     guard value.count <= sizeLimit, "{[".utf8.contains(value.trimmed.first ?? 0), !isSecretName(name) else {
       return nil
@@ -29,7 +30,7 @@ extension Secrets {
       strongest = max(strongest, evidence)
       return secret
     }
-    return min(strongest, .content)  // For the key as a whole, even a field's name is only content.
+    return min(strongest, .content)  // `.name` is for the key's own name; a field's name is part of its content.
   }
 
   /// The name that prefixes the field paths of a key's document. It is `webhook` if the key mentions one, so that a
@@ -84,7 +85,8 @@ extension Secrets {
       }
   }
 
-  /// True if the field's name looks random. `oauth2ClientId` doesn't, as it has the vowels and few capitals of words.
+  /// True if the field's name looks random. A camel-case name such as `oauth2ClientId` is exempt if it resembles words:
+  /// at most two digits, some capitals but no more than a quarter of its length, and vowels for at least a quarter.
   private static func hasGeneratedName(_ member: Document.Member) -> Bool {
     let name = member.name
     guard hasGeneratedToken(name[...]) else { return false }

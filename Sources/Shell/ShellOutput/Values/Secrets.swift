@@ -4,7 +4,9 @@ import StoredValues
 
 /// Decides which values to hide from a user who has not asked to see them, from logs and from the history.
 ///
-/// Anything doubtful is hidden, since `get` always shows the value.
+/// Anything doubtful is hidden, since `get` always shows the value. The reason to hide a value is its evidence. From
+/// weak to strong, that is `.appearance` (looks generated), `.token` (has a long random run), `.content` (contains a
+/// credential), `.name` (has a credential's name) or `.variable` (was put into a variable for a credential).
 package enum Secrets {
   package static let mask = "***"
   /// The maximum size of a value that is inspected. Larger values would take too long.
@@ -48,7 +50,7 @@ package enum Secrets {
     return max(found, evidence(inFieldsOf: document, at: name))
   }
 
-  /// The evidence that a value has under its old name, unless the new name leads to the same judgement.
+  /// The evidence that a value had under its old name, or `.none` if the new name is judged alike, so none is lost.
   package static func evidence(
     for value: Data, lostByRenaming old: some Collection<UInt8>, to new: some Collection<UInt8>
   ) -> SecretEvidence {
@@ -63,8 +65,9 @@ package enum Secrets {
   /// The evidence that a variable is a credential itself, and not a document that contains one.
   package static func evidence(forVariable name: String, holding value: Data) -> SecretEvidence {
     guard value.isEmpty ? isSecretName(name.utf8) : isCredential(value, named: name.utf8) else { return .none }
-    // A mere `_KEY` suffix, as in `SORT_KEY=name`, is too weak for `.variable`, which changes output that scripts read.
-    let suffix = "_key"  // Unlike `_key`, `-key` counts only after words such as `api`, so test the name with that.
+    // If the name is suspicious only for its `_KEY` suffix, and the value looks harmless, as in `SORT_KEY=name`, return
+    // the weaker `.content`, because `.variable` changes output that scripts read.
+    let suffix = "_key"  // `SecretName` flags `_key` after any word, but `-key` only after words such as `api`.
     let hasOnlyKeySuffix =
       name.lowercased().hasSuffix(suffix) && SecretName((name.dropLast(suffix.count) + "-key").utf8) == .ordinary
     let isDoubtful = hasOnlyKeySuffix && !isSecret(value, named: []) && !resemblesPassword(value)
@@ -88,7 +91,8 @@ package enum Secrets {
       let withoutUser = text.trimmingPrefix(/(?:[\w+]+:\/\/|mailto:)[a-z\d._-]{1,19}@/)
       return evidence(for: Data(withoutUser.utf8), named: name) >= .token
     }
-    // `LOCK_KEY=/lock` names an etcd key, not a cryptographic one.
+    // A path in a variable that ends in `key`, as in `LOCK_KEY=/lock`, is an etcd key and not a cryptographic one. The
+    // exception is a name that is still secret when spelled with `-key`, as `API_KEY` is.
     let variable = String(decoding: name, as: UTF8.self).lowercased()
     let mayNameEtcdKey = variable.hasSuffix("key") && !isSecretName(variable.replacing("_key", with: "-key").utf8)
     return !mayNameEtcdKey || text.wholeMatch(of: /[a-z\d._-]*\/[a-z\d.\/_-]+/) == nil
@@ -120,7 +124,7 @@ package enum Secrets {
     // A location is harmless if it looks like a path or URL, and has no query string that could contain an API key.
     if name == .location { return text.contains("?") || text.prefixMatch(of: startOfLocation) == nil }
     if text.wholeMatch(of: address) != nil { return false }
-    return name == .topic || text.wholeMatch(of: quantityOrHost) == nil
+    return name == .topic || text.wholeMatch(of: quantityOrHost) == nil  // Such as `10s` or `db:5432`.
   }
 
   /// The evidence from assignments such as `password=x`, `token: x`, `<secret>x` and, more weakly, `--password x`.
@@ -129,10 +133,11 @@ package enum Secrets {
     var found = SecretEvidence.none
     for (token, next) in zip(tokens, tokens.dropFirst()) where SecretName.maySuggestSecret(token) {
       let name = SecretName(token)
-      guard name.suggestsSecret || name == .location, !token.starts(with: "//".utf8) else { continue }
+      guard name.suggestsSecret || name == .location, !token.starts(with: "//".utf8) else { continue }  // Skips URLs.
       let gap = text[token.endIndex..<next.startIndex]
       let line = text[next.startIndex...].prefix(headLength).prefix { $0 != UInt8(ascii: "\n") }
       let value = line.prefix { !"\"',;&<}".utf8.contains($0) }
+      // A value that runs on after punctuation, as in `password=1&x7`, is a credential however harmless its start is.
       if name == .credential, assigns(gap), !endsValue(line[value.endIndex...]) { return .content }
       // Apply the weaker rule of `.withinTopic` to `auth:8080`, which may be a host and a port.
       let mayBeHost = name == .topic && gap.elementsEqual(":".utf8)
@@ -147,13 +152,13 @@ package enum Secrets {
     return found
   }
 
-  /// The parts of a text that are the reason to hide it.
+  /// Extracts the likely passwords: values after a credential's name, passwords in URLs, and generated tokens.
   static func passwords(in text: [UInt8]) -> [ArraySlice<UInt8>] {
     let tokens = words(in: text)
     var found: [ArraySlice<UInt8>] = []
     for (token, next) in zip(tokens, tokens.dropFirst()) where SecretName.maySuggestSecret(token) {
       let name = SecretName(token)
-      guard name.suggestsSecret || name == .location, !token.starts(with: "//".utf8) else { continue }
+      guard name.suggestsSecret || name == .location, !token.starts(with: "//".utf8) else { continue }  // Skips URLs.
       // Punctuation may end the password, or be a part of it.
       let withPunctuation = text[next.startIndex...].prefix(headLength).prefix { !" \t\r\n\"'".utf8.contains($0) }
       found += [next, withPunctuation].filter { mayBeCredential($0, name) }

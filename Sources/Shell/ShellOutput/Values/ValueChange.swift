@@ -87,7 +87,7 @@ package struct ValueChange {
     // Enough to overflow the line, since a character has at most 4 bytes in UTF-8.
     let byteLimit = 4 * (width + 1)
     let text = EncryptedValue(value) == nil ? Self.oneLine(value.prefix(byteLimit)) : readable(value)
-    let shown = text.truncated(to: width - 4)
+    let shown = text.truncated(to: width - 4)  // Leaves room for the indentation and "= ".
     parts = [[("= " + shown, "")]]
     if shown != text { notes = [size] }
   }
@@ -99,7 +99,7 @@ package struct ValueChange {
     guard old.document.repeatedMember == nil, new.document.repeatedMember == nil else { return false }
     var fields: [FieldChange]
     if case (.kubernetes(let old), .kubernetes(let new)) = (old, new) {
-      let bookkeepingCount: Int
+      let bookkeepingCount: Int  // Fields that change as a side effect, such as `resourceVersion`.
       (fields, bookkeepingCount) = new.changes(since: old)
       if let writer = new.writer(since: old, of: fields) { notes.append("by \(writer.escapingControls)") }
       if bookkeepingCount > 0 {
@@ -134,7 +134,7 @@ package struct ValueChange {
     } else if new == nil {
       label = "- " + label
     }
-    var room = width - 2 - label.columnCount
+    var room = width - 2 - label.columnCount  // The indentation takes 2 columns.
     // After a long name, the values get a line of their own.
     if room < min(width / 2, [old, new].compactMap(\.self).joined(separator: " → ").columnCount) {
       label = label.dropLast() + "\n    "
@@ -148,8 +148,8 @@ package struct ValueChange {
   static func text(of field: Document) -> String {
     if field.meaning == .null { return "null" }
     if let word = field.string, !word.isEmpty, Quoting.isPrintable(word), !word.contains(where: " ,\"{[".contains) {
-      if case .plain = field.content { return word }
-      if Document.plain(word).meaning == .text { return word }
+      if case .plain = field.content { return word }  // It had no quotes in the document either.
+      if Document.plain(word).meaning == .text { return word }  // It still reads as a string without quotes.
     }
     return ((try? field.json()) ?? Quoting.pastable(field.bytes ?? field.yaml)).escapingControls
   }
@@ -161,6 +161,7 @@ package struct ValueChange {
     // Protobuf of unknown type is compared by its numbered fields, unless those look the same.
     var texts = [old, new].map { style.decodes && FragileForm(of: $0) == .protobuf ? Data(readable($0).utf8) : $0 }
     if texts[0] == texts[1] { texts = [old, new] }
+    // `pastable` quotes binary data as $'…'. Only multiline text is compared line by line.
     let isText = texts.allSatisfy { !Quoting.pastable($0, keepsLines: true).hasPrefix("$'") }
     let isMultilineText = isText && texts.contains { $0.dropLast().contains(UInt8(ascii: "\n")) }
     guard isMultilineText else {
@@ -168,7 +169,7 @@ package struct ValueChange {
       return
     }
     joinsParts = false
-    let room = width - 4
+    let room = width - 4  // Leaves room for the indentation and the sign.
     parts = LineDifference.lines(from: texts[0], to: texts[1]).compactMap { line in
       switch line {
       case .removed(let text): [("- " + Quoting.pastable(text).truncated(to: room), TerminalStyle.bad)]
@@ -194,7 +195,7 @@ package struct ValueChange {
       let shared = zip(old, new).prefix { $0 == $1 }.count
       let contextLength = half / 3
       let overflow = max(old.count, new.count) - half + 1  // The ellipsis takes one column.
-      let skipped = min(shared - contextLength, overflow)
+      let skipped = min(shared - contextLength, overflow)  // Skip no more than it takes to show the texts' ends.
       texts = texts.map { (skipped > 1 ? "…" + $0.dropFirst(skipped) : $0).truncated(to: half) }
     }
     return [(texts[0], TerminalStyle.bad), (arrow, ""), (texts[1], TerminalStyle.good)]

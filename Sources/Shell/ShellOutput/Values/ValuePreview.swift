@@ -13,6 +13,7 @@ package enum ValuePreview {
   package static func text(of value: Data, named name: some Collection<UInt8>, under policy: SecretPolicy) -> String {
     let isSecret = policy.hides(value, named: name)
     if isSecret {
+      // Hide everything if the session put a secret into the key, the name is secret, or the value is encrypted.
       let isMarked = policy.markedEvidence(for: value, named: name) != .none
       if isMarked || Secrets.isSecretName(name) || EncryptedValue(value) != nil { return hidden }
     }
@@ -24,7 +25,7 @@ package enum ValuePreview {
     }
     guard !value.contains(0), var text = String(validating: value, as: UTF8.self) else { return "(binary, \(size))" }
     if isSecret {
-      guard let masked = Secrets.maskingFields(in: value, named: name) else { return hidden }
+      guard let masked = Secrets.maskingFields(in: value, named: name) else { return hidden }  // JSON only.
       text = masked
     }
     let line = text.split(whereSeparator: \.isWhitespace).joined(separator: " ").unicodeScalars

@@ -27,10 +27,11 @@ extension Completer {
       return Completion(
         replacing: typed.indices, candidates: matching.map { Candidate(insertion: $0, isWhole: isWhole) })
     }
+    // Parse the key with a quote appended, in case it is still open. Without a key, offer targets such as `mod("`.
     guard let open = head.firstIndex(of: quote), let (key, end) = try? GoString.parse(head + [quote], from: open) else {
       return choice(of: Comparison.targets.map { $0 + "(\"" }, from: 0, isWhole: false)
     }
-    // After the key's closing quote, offer `)` and then an operator.
+    // `end` is just past the key's closing quote. If the user has typed that quote, offer `)` and then an operator.
     if end == head.count { return choice(of: [")"], from: end, isWhole: true) }
     if end < head.count {
       return choice(of: head[end] == UInt8(ascii: ")") ? Comparison.signs : [], from: end + 1, isWhole: true)

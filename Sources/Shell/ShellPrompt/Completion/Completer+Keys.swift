@@ -15,6 +15,7 @@ extension Completer {
     case pastKeys
   }
 
+  /// An embedded cluster (`lab`) knows its quorum. Any other has a quorum unless the prompt has observed an outage.
   var hasQuorum: Bool { session.node.lab?.quorum.isReached ?? (session.outage == nil) }
 
   /// Completes a key that is only a part of the word, as in `mod(/app/po`.
@@ -53,7 +54,8 @@ extension Completer {
       denial = error
     }
     let listed = query.found
-    // A truncated list doesn't show what all the keys have in common, so ask etcd how much Tab can safely insert.
+    // A truncated list doesn't show what all the keys have in common, so ask etcd how much Tab can safely insert. Skip
+    // that request for locks, and with the cursor inside a word.
     if listed.hasMore, kind != .locks, line?.isInsideWord != true {
       let start = await commonPrefixOfAllKeys(startingWith: typed, listed: listed.words)
       query.update { $0.prefixOfAllWords = start }
@@ -67,7 +69,7 @@ extension Completer {
 
   private func listByPrefix(_ typed: [UInt8], _ kind: NameKind, for query: CompletionQuery) async throws(EtcdError) {
     let viewpoint = session.viewpoint
-    let prefix = viewpoint.key(typed)
+    let prefix = viewpoint.key(typed)  // Resolves the typed text from the current directory.
     // `.` and `..` resolve to a prefix that ends in a slash, which the typed text still lacks.
     let lacksSlash = !typed.isEmpty && typed.last != prefix.last
     let typed = lacksSlash ? typed + [Self.separator] : typed
@@ -85,9 +87,10 @@ extension Completer {
       : try await KeyLister.list(prefix, on: etcd, at: viewpoint.revision, hasQuorum: hasQuorum, show).hasMore
     query.update { $0.hasMore = hasMore }
     guard kind == .pastKeys, !hasMore else { return }
+    // Add the keys from before the session's latest write, or else from before the newest observed revision.
     let revisionBeforeWrite = session.lastWrite?.revisionBefore ?? session.revisionTimes.newest.map { $0 - 1 }
     guard let revisionBeforeWrite, revisionBeforeWrite > 0 else { return }
-    // List the keys from before the latest write. Errors are ignored, because that revision may be compacted.
+    // Errors are ignored, because that revision may be compacted.
     _ = try? await KeyLister.list(prefix, on: etcd, at: revisionBeforeWrite, hasQuorum: hasQuorum, show)
   }
 
@@ -107,7 +110,7 @@ extension Completer {
 
   /// Makes the completion for a key or directory, with `prefix` spelled as the user typed it, which may be relative.
   private func word(for entry: [UInt8], below prefix: [UInt8], typedAs typed: [UInt8]) -> Matches.Word {
-    let isKey = entry.last != Self.separator || entry.count == prefix.count
+    let isKey = entry.last != Self.separator || entry.count == prefix.count  // A fully typed key may end in `/`.
     var word = Matches.Word(path: typed + entry.dropFirst(prefix.count), isWhole: isKey)
     if isKey { word.preview = { [self] in await preview(of: entry) } }
     return word

@@ -18,10 +18,10 @@ extension Completer {
 
     /// How a word is compared with the typed text.
     enum Rule: Sendable {
-      case inexact
+      case inexact  // By prefix, or else more loosely, as `NameMatcher` does.
       /// For words such as revisions, where a match in the middle would be a coincidence.
       case prefixOnly
-      /// The word's source has compared the relevant part, such as each segment of a path.
+      /// The code that found the word has already matched it, for example one path segment at a time.
       case alreadyMatched
     }
 
@@ -69,7 +69,7 @@ extension Completer {
         if path != nil, let end = line.rest.firstIndex(of: slash) { segment = line.rest[...end] }
         var name = bytes[...]
         if !isWhole, name.last == slash, segment.last != slash { name.removeLast() }  // `/a|p` fits `/app/` too.
-        let added = name.dropFirst(name.starts(with: line.typed) ? line.typed.count : 0)
+        let added = name.dropFirst(name.starts(with: line.typed) ? line.typed.count : 0)  // The part not typed yet.
         // Reject a cursor just before an absolute path, whose first slash would match the end of every directory.
         let isAbsolute = line.typed.isEmpty && segment.first == slash
         guard added.suffix(segment.count) == segment, !isAbsolute else { return nil }
@@ -77,13 +77,14 @@ extension Completer {
         let remainder = line.rest[segment.endIndex...]
         word.bytes = Array(name + remainder)
         if let source {
-          let nameSource = String(source.dropLast(bytes.count - name.count))
+          let nameSource = String(source.dropLast(bytes.count - name.count))  // Without a removed slash.
           word.source = remainder.isEmpty ? nameSource : nameSource + Quoting.name(remainder)
         }
         return word
       }
     }
 
+    /// Keeps the words that start with `typed` or are already matched. If there are none, tries a looser match.
     mutating func keepBest(for typed: [UInt8]) {
       let exact = words.filter { $0.rule == .alreadyMatched || $0.bytes.starts(with: typed) }
       if exact.isEmpty {
@@ -93,7 +94,7 @@ extension Completer {
       }
     }
 
-    /// Keeps the words that fit around the cursor, or else those that continue the whole word.
+    /// Keeps the words that end in the text after the cursor, or else those that start with the entire typed word.
     mutating func keepFitting(_ line: TypedLine) {
       var seen: Set<[UInt8]> = []
       let fitting = words.compactMap { $0.fitted(to: line) }.filter { seen.insert($0.bytes).inserted }
@@ -102,7 +103,7 @@ extension Completer {
 
     /// The menu's label for each word. Paths omit the directory that they all share.
     var labels: [String] {
-      let shared = Completer.commonPrefix(of: words.compactMap { $0.path?.dropLast() })
+      let shared = Completer.commonPrefix(of: words.compactMap { $0.path?.dropLast() })  // Ignores a final slash.
       let start = shared.lastIndex(of: DirectoryPath.separator).map { $0 + 1 } ?? 0
       return words.map { word in
         guard let path = word.path else { return word.insertion }

@@ -1,7 +1,7 @@
 import Diagnosis
 import EtcdAPI
 
-/// Completes members and lab nodes, each with its role and health.
+/// Completes members, and the nodes of an embedded cluster (the lab), each with its role and health.
 extension Completer {
   /// - Parameter withAllIDs: false lists each member once, by its name if it has one.
   func members(withAllIDs: Bool) async -> Matches {

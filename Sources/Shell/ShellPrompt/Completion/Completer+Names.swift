@@ -84,7 +84,8 @@ extension Completer {
   /// request counts the keys that have a greater byte there. The prefix ends at the first count that is not zero.
   func commonPrefixOfAllKeys(startingWith typed: [UInt8], listed: [Matches.Word]) async -> [UInt8]? {
     let viewpoint = session.viewpoint
-    let start = Self.commonPrefix(of: listed.map { $0.bytes[...] }).prefix(typed.count + KeyLister.limit)
+    let lengthMax = typed.count + KeyLister.limit  // Bounds the number of requests.
+    let start = Self.commonPrefix(of: listed.map { $0.bytes[...] }).prefix(lengthMax)
     guard start.count > typed.count else { return nil }
     func end(after count: Int) -> Data { KeyRange(prefix: Data(viewpoint.key(Array(start.prefix(count))))).end }
     let requests = (typed.count..<start.count).map { length in

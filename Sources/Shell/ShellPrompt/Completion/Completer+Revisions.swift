@@ -21,7 +21,7 @@ extension Completer {
   /// Suggests keys, and after an `@` the revisions at which the key changed.
   func pastKeys(in line: TypedLine) async -> Matches {
     let typed = line.typed
-    // If the name continues after the cursor, the `@` is part of the name.
+    // Complete a key's name if its last segment has no `@`, or if the name continues after the cursor.
     guard line.rest.isEmpty, let sign = typed.lastIndex(of: UInt8(ascii: "@")),
       !typed[sign...].contains(DirectoryPath.separator)
     else { return await names(.pastKeys, in: line) }

@@ -55,7 +55,7 @@ final class Completer: Sendable {
   func complete(_ line: String, cursor: Int) async -> Completion {
     let nothing = Completion(replacing: cursor..<cursor, candidates: [])
     let next = line.utf8.dropFirst(cursor)
-    if session.transactionPart == .comparisons {
+    if session.transactionPart == .comparisons {  // `txn` is reading its comparisons line by line.
       return next.isEmpty ? await completeComparison(Array(line.utf8)) : nothing
     }
     guard let typed = TypedLine(line, cursor: cursor, rule: session.systemLineRule) else { return nothing }
@@ -71,7 +71,7 @@ final class Completer: Sendable {
     var matches = await find(expectation, value)
     matches.keepBest(for: value.typed)
     var range = typed.start..<typed.end
-    var suffix = typed.suffix
+    var suffix = typed.suffix  // A wildcard, revision or variable after the name, which is kept.
     if typed.isInsideWord {
       let unfitted = matches
       matches.keepFitting(value)
@@ -90,9 +90,10 @@ final class Completer: Sendable {
     if staysInQuote { range = typed.start..<cursor }
     func insertion(of word: Matches.Word) -> String {
       if let quote, word.source == nil {
+        // Close the quote after a complete word, before a suffix, or in place of the user's own closing quote.
         let closes = !staysInQuote && (word.isWhole || typed.closesQuote || !suffix.isEmpty)
         let text = closes ? quote.closed(flag.utf8 + word.bytes) : quote.open(flag.utf8 + word.bytes)
-        if takesEscapes || staysInQuote || !text.contains("\\") { return text }
+        if takesEscapes || staysInQuote || !text.contains("\\") { return text }  // Otherwise quote it anew.
       }
       return flag + (takesEscapes ? word.insertion : Quoting.quoted(word.bytes))
     }
@@ -106,6 +107,7 @@ final class Completer: Sendable {
       note: matches.note)
     completion.isWorthWaitingFor = session.outage == nil
     if !typed.closesQuote, areAllQuotable { completion.openQuote = quote?.mark }
+    // Set `shared`, the text that Tab inserts for several candidates. If it is nil, the editor works it out.
     if let quote {
       completion.shared = Self.insertablePrefix(of: matches).map { quote.open(flag.utf8 + $0) } ?? ""
     } else if matches.words.allSatisfy({ $0.path != nil }) {
@@ -119,7 +121,7 @@ final class Completer: Sendable {
   /// True if a new word may have been typed directly before another, as in `get --pre▏/app`. A key is never split.
   private static func mayEndAtCursor(_ line: TypedLine, _ expectation: Expectation) -> Bool {
     guard line.isBare else { return false }
-    guard let first = line.typed.first else { return line.rest.first == UInt8(ascii: "-") }
+    guard let first = line.typed.first else { return line.rest.first == UInt8(ascii: "-") }  // Just before a flag.
     switch expectation {
     case .command, .subcommand, .flag: return first != DirectoryPath.separator && !line.rest.contains(UInt8(ascii: "="))
     default: return false
@@ -132,7 +134,7 @@ final class Completer: Sendable {
     let isBraced = line.typed.dropLast(typed.count).last == UInt8(ascii: "{")
     let rest = next.prefix(while: Word.isNameCharacter)  // The part of the name after the cursor.
     let hasBrace = isBraced && next.dropFirst(rest.count).first == UInt8(ascii: "}")
-    let fitting = variables.values.filter { $0.key.utf8.reversed().starts(with: rest.reversed()) }
+    let fitting = variables.values.filter { $0.key.utf8.reversed().starts(with: rest.reversed()) }  // Ends in `rest`.
     let matches = NameMatcher.best(of: fitting.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
     if matches.isEmpty { return nil }
     let policy = SecretPolicy(showsSecrets: session.settings.showsSecrets, marks: session.variables.secretMarks)
@@ -147,6 +149,7 @@ final class Completer: Sendable {
   }
 
   /// The common prefix that Tab inserts for several words. It is unquoted, so it cannot end inside an escape sequence.
+  /// Nil if a word is inserted verbatim, or if words that are missing from the list may begin differently.
   private static func insertablePrefix(of matches: Matches) -> [UInt8]? {
     let isComplete = !matches.hasMore && matches.note == nil
     guard matches.words.allSatisfy({ $0.source == nil }), isComplete || matches.prefixOfAllWords != nil else {
@@ -256,7 +259,7 @@ final class Completer: Sendable {
     let all = command.flags + GlobalFlags.everywhere
     let flags = NameMatcher.best(of: all, for: typed.dropFirst(2)) { Array($0.name.utf8) }
     let long = flags.map { Matches.Word("--\($0.name)", $0.summary, rule: .alreadyMatched) }
-    // The long flags come first, so that a second Tab doesn't select `-y`.
+    // For a lone `-`, add the shorthands. They come last, so that a second Tab doesn't select `-y`.
     return Matches(words: typed.count == 1 ? long + shorthands(of: all) : long)
   }
 

@@ -16,7 +16,7 @@ final class CompletionQuery: Sendable {
   /// The time for which an answer is reused.
   private static let cacheLifetime = Duration.seconds(1)
 
-  let subject: String
+  let subject: String  // Identifies the search, so that the same request can reuse this query.
   private let state = Mutex(State())
 
   /// - Parameter ask: adds results to the query as they arrive.

@@ -23,10 +23,10 @@ extension CommandTable {
     let afterComparison = Expectation.keyword(["and", "then"])
     guard let last = words.last?.bytes else { return .comparison }
     let endsInOperator = !last.isEmpty && last.allSatisfy(Comparison.isSign)
-    if endsInOperator { return .nothing }
-    if words.count > 1 { return afterComparison }
+    if endsInOperator { return .nothing }  // After `value(k) =`, the value follows.
+    if words.count > 1 { return afterComparison }  // After `value(k) = 1`.
     let endOfKey = UInt8(ascii: ")")
-    if last.last == endOfKey { return .keyword(Comparison.signs) }
-    return last.contains(endOfKey) ? afterComparison : .nothing
+    if last.last == endOfKey { return .keyword(Comparison.signs) }  // After `value(k)`.
+    return last.contains(endOfKey) ? afterComparison : .nothing  // After `value(k)=1`, or an unfinished key.
   }
 }

@@ -11,7 +11,7 @@ enum Expectation: Sendable {
   case flag(of: Command)
   /// The value of a flag. `prefix` is the part before it in the same word, `--order=`.
   case flagValue(Flag, prefix: String)
-  case parameter(Parameter, of: Command, words: [Word])
+  case parameter(Parameter, of: Command, words: [Word])  // An argument. `words` are the arguments before it.
   /// One of these words, in a transaction on one line.
   case keyword([String])
   /// The first word of a comparison in a transaction, such as `mod(/app/port)`.
@@ -27,7 +27,7 @@ extension Translator {
     return table.expectation(for: table.role(of: line.typed, after: words[...], settings), typed: line.typed)
   }
 
-  /// True after a redirection operator, unless the command treats it as text.
+  /// True after an operator such as `>`, if the command takes it as a redirection (the line's tail) and not as text.
   func expectsFile(at line: TypedLine) -> Bool {
     guard let sign = line.words.last?.sign, sign != .pipe else { return false }
     return translate(command: Statement(words: line.words + [Word(line.typed)])).line.tailWordCount > 0

@@ -45,7 +45,7 @@ struct Highlighter: Sendable {
     if let quote = line.openQuote { styles[quote] = Style.bad }
     for index in line.places.indices where line.isSystemLineStart(at: index) { styles[index] = Style.command }
     for statement in line.statements where !line.isSystemLineStart(at: line.range(of: statement.words[0]).lowerBound) {
-      let words = statement.words.dropLast(Line(statement, table, settings).tailWordCount)
+      let words = statement.words.dropLast(Line(statement, table, settings).tailWordCount)  // Up to a pipe or `>`.
       let tailOperator = statement.words.dropFirst(words.count).prefix(1).map { (word: $0, style: Style.command) }
       let commands = CommandList(Statement(words: Array(words.prefix(Self.wordLimit))), table, settings).commands
       for (word, style) in tailOperator + commands.flatMap({ self.styles(of: $0.words[...], in: line) }) {
@@ -71,7 +71,7 @@ struct Highlighter: Sendable {
     }
   }
 
-  /// True if the lines that follow are the command's input rather than commands.
+  /// True if the lines that follow are the command's input rather than commands, as after `txn` with only flags.
   private func readsOwnLines(_ statement: Statement) -> Bool {
     let words = settings.expanded(statement.words)
     guard let command = table[table.canonicalFirstWord(words[0].text)] else { return false }
@@ -109,8 +109,8 @@ struct Highlighter: Sendable {
   }
 
   private func style(ofPasted word: Word, after words: ArraySlice<Word>, isBeingTyped: Bool) -> String? {
-    guard let withWord = pastedCommand(in: words + [word]) else { return nil }
-    guard let before = pastedCommand(in: words) else { return Style.command }
+    guard let withWord = pastedCommand(in: words + [word]) else { return nil }  // Before the program's name.
+    guard let before = pastedCommand(in: words) else { return Style.command }  // The program's name itself.
     let isConnectionSetting = withWord.count == before.count
     if isConnectionSetting { return word.looksLikeFlag ? Style.flag : nil }
     return style(of: word, after: before[...], isBeingTyped: isBeingTyped)
@@ -148,7 +148,7 @@ struct Highlighter: Sendable {
     case .parameter(let parameter, let command, _) where command.syntax == .requests:
       guard case .choice(let names) = parameter.kind else { return nil }
       return nameStyle(isKnown: names.contains(word.text), among: names)
-    case .flagValue(_, let prefix): return prefix.isEmpty ? nil : Style.flag
+    case .flagValue(_, let prefix): return prefix.isEmpty ? nil : Style.flag  // `--name=value` is one flag.
     case .parameter, .comparison, .file, .nothing: return nil
     }
   }
@@ -172,7 +172,7 @@ struct Highlighter: Sendable {
   }
 }
 
-/// A tokenized line: the tokenizer's state at each byte, and the statements, of which the last may be unfinished.
+/// A tokenized line: the kind of text at each byte (`places`), and the statements. The last may be unfinished.
 private struct ScannedLine {
   private(set) var places: [Tokenizer.Place] = []
   private(set) var statements: [Statement] = []
@@ -205,7 +205,7 @@ private struct ScannedLine {
       if before == .quoted {
         places.append(.quoted)  // Includes the closing quote.
       } else if isNewline, place != before {
-        places.append(.gap)
+        places.append(.gap)  // A newline between two kinds of text belongs to neither.
       } else {
         places.append(place)
       }

@@ -39,9 +39,11 @@ struct Hinter: Sendable {
     case .parameter(let parameter, let command, let words):
       // Omit the rarely used range end, because the hint would make a complete line look unfinished.
       if parameter.name == "range_end" { return nil }
-      if command.takesSeveralNames, !words.isEmpty { return nil }
+      if command.takesSeveralNames, !words.isEmpty { return nil }  // Further names are optional.
       if isTranslated { return parameter.usage }
       let index = command.parameters.firstIndex { $0.name == parameter.name }!
+      // List the remaining parameters. A repeated parameter becomes optional once there is an argument. Add `[flags]`
+      // if only the command's name has been typed.
       let rest = command.parameters[index...].map { $0.isRepeated && !words.isEmpty ? "[\($0.name)]..." : $0.usage }
       let isOnlyName = words.isEmpty && !settings.expanded(line.words).contains(where: \.looksLikeFlag)
       return (rest + (isOnlyName && !command.flags.isEmpty ? ["[flags]"] : [])).joined(separator: " ")

@@ -35,9 +35,7 @@ struct InexactKeySearch {
     self.isSerializable = isSerializable
   }
 
-  /// Returns the matching keys, and directories with their slash, in key order.
-  ///
-  /// - Parameter base: the directory that the path is relative to.
+  /// Returns the matching keys, and directories with their slash, in key order. `path` is relative to `base`.
   mutating func find(_ path: [UInt8], in base: [UInt8], directoriesOnly: Bool) async throws(EtcdError) -> [[UInt8]] {
     var segments = path.split(separator: Self.separator, omittingEmptySubsequences: false).map { Array($0) }
     let last = segments.removeLast()

@@ -4,7 +4,7 @@ import ShellLanguage
 /// A quote that the user has opened in the word at the cursor. Tab keeps it, because the user is going to close it.
 struct OpenQuote {
   private let line: TypedLine
-  let mark: String
+  let mark: String  // The quote character.
   /// The start of the word up to and including the opening quote: as typed (`source`), and unquoted (`bytes`).
   private var head: (source: String, bytes: [UInt8]) = ("", [])
 
@@ -14,7 +14,7 @@ struct OpenQuote {
     mark = String(quote)
     let source = Array(text.utf8)[line.start..<cursor]
     var tokenizer = Tokenizer(rule: .firstWordOnly)
-    for index in source.indices {
+    for index in source.indices {  // Find the last opening quote before the cursor.
       let wasQuoted = tokenizer.place == .quoted
       guard tokenizer.feed(source[index...index]) else { return nil }
       guard !wasQuoted, tokenizer.place == .quoted, let word = tokenizer.unfinished?.typed else { continue }
@@ -25,7 +25,7 @@ struct OpenQuote {
 
   /// Quotes `word` in the style that the user began, without the closing quote.
   func open(_ word: [UInt8]) -> String {
-    let isDollarQuote = head.source.hasSuffix("$'") && head.bytes.last != UInt8(ascii: "$")
+    let isDollarQuote = head.source.hasSuffix("$'") && head.bytes.last != UInt8(ascii: "$")  // Not a literal `$`.
     let opening = isDollarQuote ? "$'" : mark
     let (source, typedBytes) = word.starts(with: head.bytes) ? head : (opening, [])  // Keep the typed start if it fits.
     guard let rest = String(validating: word[typedBytes.count...], as: UTF8.self), Quoting.isPrintable(rest) else {

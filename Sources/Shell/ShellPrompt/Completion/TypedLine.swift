@@ -112,7 +112,7 @@ extension Word {
   /// True if a wildcard, a revision or a variable begins at this position.
   fileprivate func endsName(at index: Int) -> Bool {
     if bytes[index] == UInt8(ascii: "$") { return variableParts.contains { $0.contains(index) } }
-    guard activeSymbols.contains(index) else { return false }
+    guard activeSymbols.contains(index) else { return false }  // Only an unquoted wildcard or `@` counts.
     return Self.isWildcard(bytes[index]) || TypedRevision(bytes[(index + 1)...], withTimes: true) != nil
   }
 }

@@ -10,7 +10,6 @@ import ShellCore
 /// Uses a separate connection, so that its requests neither delay commands nor appear in `--debug`.
 struct ClusterMonitor: Sendable {
   let session: Session
-  /// Prints a notice.
   let announce: @Sendable (String) -> Void
   /// Called when the text of the prompt has changed.
   var promptChanged: @Sendable () -> Void = {}
@@ -38,7 +37,7 @@ struct ClusterMonitor: Sendable {
   /// Announces new storage failures of embedded nodes and updates the prompt. Returns all current failures.
   private func announceStorageFailures(besides known: [StorageFailure]) -> [StorageFailure] {
     let node = session.node
-    // In a lab cluster, skip the failures that stop a node, because the lab announces those itself.
+    // In an embedded cluster (`lab`), skip the failures that stop a node, because the lab announces those itself.
     let failures = node.etcd.embeddedStorageFailures.filter { node.lab == nil || !$0.needsRestart }
     guard failures != known, node.isEmbedded else { return failures }
     for failure in failures where !known.contains(failure) {
@@ -67,7 +66,7 @@ struct ClusterMonitor: Sendable {
   private func poll(_ connection: Connection) async {
     guard let etcd = open(connection) else { return }
     let examiner = session.examiner(through: etcd)
-    var notices = Notices(mayLackRootRole: session.mayLackRootRole)
+    var notices = Notices(mayLackRootRole: session.mayLackRootRole)  // Remembers what has been announced.
     var last: Observation?
     var clusterID: UInt64 = 0
     var pollCount = 0
@@ -75,10 +74,10 @@ struct ClusterMonitor: Sendable {
     let memberDiscovery = Task { await session.learnMembers(through: etcd, every: pause) }
     if let user = session.node.user { await reportAccess(of: user, on: etcd) }
     while !Task.isCancelled, session.connection == connection {
-      // Sample these before and after the poll, because either operation may start or end during it.
+      // Sample `fix nospace` and rolling restarts before and after the poll, as either may start or end during it.
       let wasFreeingSpace = session.isFreeingSpace
       let wasRestarting = session.isRestartingMembers
-      let refreshesMetrics = pollCount % Self.pollsPerMetrics == 0
+      let refreshesMetrics = pollCount % Self.pollsPerMetrics == 0  // Otherwise the last metrics may be reused.
       let observation = await examiner.observe(.readOnly, after: refreshesMetrics ? nil : last)
       if session.connection != connection { break }
       notices.isFreeingSpace = wasFreeingSpace || session.isFreeingSpace
@@ -94,7 +93,7 @@ struct ClusterMonitor: Sendable {
       recordNewest(of: observation.reached.map(\.revision))
       showOutage(notices.outage)
       observed(observation, connection)
-      await session.follow(observation, of: connection)
+      await session.follow(observation, of: connection)  // May fail over to another member, or back.
       if session.connection != connection { break }
       if !isQuiet { failover = reportFailover(after: failover) }
       last = observation

@@ -9,7 +9,7 @@ import ShellOutput
 
 /// Runs a statement typed at the prompt, which also accepts other tools' commands and pasted etcdctl lines.
 struct PromptInterpreter: Sendable {
-  /// Thrown instead of running a translated command that would make changes.
+  /// Thrown instead of running a translated command that would make changes. The prompt offers `text` for approval.
   struct Correction: Error {
     let text: String
     let reason: String
@@ -23,7 +23,7 @@ struct PromptInterpreter: Sendable {
   }
 
   private let session: Session
-  private let runbook: Runbook
+  private let runbook: Runbook  // Checks and runs lines that were pasted from a shell script.
 
   init(session: Session) {
     self.session = session
@@ -72,16 +72,16 @@ struct PromptInterpreter: Sendable {
       command.line = session.translator.translate(command: typed.original.replacingCommand(with: words)).line
     }
     try refuseMisplacedCommands(in: command)
-    let mayBeFromRunbook = command.pasted != nil || !command.isChanged
+    let mayBeFromRunbook = command.pasted != nil || !command.isChanged  // A pasted or untranslated line.
     if mayBeFromRunbook { try await runbook.check(command.line, of: command.kind) }
     switch command.meaning {
     case .advice(let advice): throw ShellError("etch has no equivalent of this command", remedy: advice)
     case .identity: return session.console.writeLine(identity.escapingControls)
     case .command: break
     }
-    let isForEtcdctl = command.pasted?.isForEtcdctl == true && command.pipedPut == nil
+    let isForEtcdctl = command.pasted?.isForEtcdctl == true && command.pipedPut == nil  // Only etch has `| put KEY`.
     if command.needsApproval {
-      // Don't offer a correction for a pasted line: its keys would then be relative to the current directory.
+      // After `cd`, run a pasted line untranslated, because a correction's keys would be relative to the directory.
       if command.pasted != nil, !session.viewpoint.directory.isEmpty {
         return try await runbook.run(asEtcdctl: isForEtcdctl) { try await session.run(command.original) }
       }
@@ -95,20 +95,20 @@ struct PromptInterpreter: Sendable {
       } else {
         try await runbook.run(asEtcdctl: isForEtcdctl) { try await execute(command) }
       }
-    } catch let error as ShellError where error.missingSlashOffset != nil {
+    } catch let error as ShellError where error.missingSlashOffset != nil {  // Inserting a slash would fix it.
       guard let corrected = command.typed.corrected(for: error) else { throw error }
-      // Don't offer a correction that skips confirmation. It can still have `--yes` from an alias, or as in `-ry`.
+      // Don't offer a correction that skips confirmation. `--yes` was removed, but may remain in an alias or in `-ry`.
       let layers = session.translator.translate(command: corrected).layers
       if layers.contains(where: { $0.flags[Confirmation.yes] }) { throw error }
       throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])
-    } catch let error as ShellError where error.status == ExitStatus.conditionFailed {
+    } catch let error as ShellError where error.status == ExitStatus.conditionFailed {  // As for a missing key.
       guard let listing = await resourceListing(for: command.typed) else { throw error }
       showTranslation(listing)
       try await session.run(listing)
     }
   }
 
-  /// Handles `export`, and the prompt's own `ETCDCTL_NAME=VALUE` and `unset ETCDCTL_NAME`. Returns false otherwise.
+  /// Handles ETCDCTL_ variables in `export`, a bare `NAME=VALUE` or `unset NAME`. Returns false for any other line.
   private func updateEnvironment(_ command: Translation) async throws -> Bool {
     let words = command.typed.words.drop { $0.text == "$" }  // Skips a pasted shell prompt.
     guard words.contains(where: \.isClientVariable) else { return false }
@@ -144,7 +144,7 @@ struct PromptInterpreter: Sendable {
   /// Reconnects a lost SSH tunnel before a command runs, when ssh can use the terminal to ask for a password.
   private func restoreTunnel(for command: Translation) async throws {
     guard !session.node.isEmbedded, let tunnel = session.connection.tunnel else { return }
-    guard let parsed = command.layers.first else { return }
+    guard let parsed = command.layers.first else { return }  // `layers` has the command, then those nested in it.
     // Commands such as `exit` and `connect` must work while the host is down.
     let usesCluster = parsed.layers.contains { $0.command.group != .session } || parsed.allEffects.contains(.runsLines)
     if usesCluster { try await tunnel.logIn() }

@@ -58,7 +58,7 @@ struct PromptLoop {
     return LineStart(text, isEntered: isRead)
   }
 
-  /// `!12` repeats the entry that `history` lists with that number.
+  /// `!12` repeats the entry that `history` lists with that number, unless it is a `!` line for the system shell.
   private func recall(number: Substring) -> LineStart? {
     let entries = (try? session.historyFile.map(LineEditor.entries(inHistory:))) ?? []
     if let number = Int(number), entries.indices.contains(number - 1), !entries[number - 1].hasPrefix("!") {

@@ -139,7 +139,7 @@ package struct PromptRunner {
     let monitoring = await start(ClusterMonitor(session: session) { _ in })
     defer { monitoring.cancel() }
     await runStartupFile(session, interrupts)
-    // Set this only now, because it would let the startup file write after a line that failed or was skipped.
+    // Continue after errors only from now on, or the startup file could write after a line that failed or was skipped.
     session.change { $0.keepsGoing = true }
     var status = ExitStatus.success
     do throws(ExitRequest) {
@@ -154,7 +154,7 @@ package struct PromptRunner {
       } _: { () async throws(ExitRequest) in
         repeat {
           _ = try await runner.run()  // The user has seen every error, so leaving with Ctrl-D is a success.
-          file.resume()
+          file.resume()  // Ctrl-D has ended the input. Reopen it for the question, and for further commands.
           reader.resume()
         } while await !isLeavingConfirmed(session, reader, interrupts)
       }

@@ -16,7 +16,6 @@ struct PromptText {
   var outage: String?
   /// The member that is used in place of the configured endpoints.
   var failover: String?
-  /// True if the terminal and the user want colours.
   var isColored: Bool
 
   var prompt: Prompt {
@@ -28,7 +27,7 @@ struct PromptText {
 
   private var nodeStatus: String {
     if node.isEmbedded, let outage { return paint("etch:\(node.shortName) \(outage)", Self.bad) }
-    guard let quorum = node.lab?.quorum else {
+    guard let quorum = node.lab?.quorum else {  // A single embedded node, or a remote cluster.
       if node.isEmbedded { return paint("etch:\(node.shortName)", Self.good) }
       let name = paint(node.shortName, node.style)
       if let outage { return name + " " + paint(outage, Self.bad) }

@@ -16,8 +16,8 @@ final class SuggestionFilter: Sendable {
     // Check only the first statement, because further lines may be its input.
     let rule = translator.table.systemLineRule(translator.settings)
     guard let statement = try? Tokenizer.firstStatement(in: line, rule: rule) else { return false }
+    // Allow commands that parse (have `layers`) or can be corrected, and any line that a variable may make valid.
     let isRecognized = translator.translate(statement).allSatisfy { !$0.layers.isEmpty || translator.understands($0) }
-    // Also allow any line with a variable, because it may be valid once that is expanded.
     return isRecognized || statement.words.contains { !$0.variableParts.isEmpty }
   }
 }

@@ -16,7 +16,7 @@ struct CommandList {
     let words = statement.commandWords
     var start = 0
     for (index, word) in words.enumerated() {
-      if word.isKeyword("--") { break }
+      if word.isKeyword("--") { break }  // The remaining words are arguments.
       guard word.isKeyword("&&") || word.endsInSemicolon else { continue }
       var command = Statement(words: Array(words[start...index]), line: statement.line)
       if word.endsInSemicolon { command = command.withoutTrailingSemicolon } else { command.words.removeLast() }

@@ -50,7 +50,7 @@ enum ExtraArguments {
     try? parsed.readArguments(FlagTranslator.translate(words, table).words.dropFirst(), globals: table.commonFlags)
     let names = parsed.words.dropFirst(command.maximumWords - 1)  // The last parameter and any extra arguments.
     let arguments = words.suffix(names.count)  // Equal to `names` only if the names end the line.
-    // Don't split `grep -q`, which would then fail at the first directory without a match.
+    // Split only final absolute paths, and not for `grep -q`, which would fail at the first directory without a match.
     guard names.count > 1, names == arguments, names.allSatisfy({ $0.text.hasPrefix("/") }),
       !parsed.flags[GrepFlags.quiet]
     else { return [statement] }

@@ -140,6 +140,7 @@ struct FlagTranslator {
     return translation(of: name, by: spelling)
   }
 
+  /// Reads an etch flag, `-x` or `--name`, with its value. Nil if it is unknown, or is Boolean but has a `value`.
   private func ownFlag(_ name: String, value: Word?, next: Word?) -> TranslatedFlag? {
     guard name.count == 2 || name.hasPrefix("--"), let flag = reader.lastFlag(in: Word(name))?.flag else { return nil }
     let takesValue = flag.kind != .bool

@@ -10,7 +10,7 @@ struct MisplacedCommand {
   private static let equivalents: Set = ["echo", "sleep", "clear"]
   /// After a pipe, these can only mean the system's programs.
   private static let filters: Set = ["grep", "diff", "tree"]
-  /// The words that can come before a program's name.
+  /// The words that can come before a program's name, besides flags and numbers.
   private static let leadingWords: Set<Substring> = [
     "if", "while", "until", "do", "then", "else", "!", "time", "sudo", "xargs",
   ]

@@ -23,7 +23,7 @@ enum MisreadCommand {
     case "find" where word.text == ".": return ([Word("ls"), Word("-r")], "find needs a pattern")
     case "find" where word.text.hasPrefix("/") && !word.text.contains(where: "*?[".contains):  // A path, not a glob.
       return ([Word("keys"), word], "find needs a pattern")
-    case "put", "set":  // `put KEY=VALUE` becomes `put KEY VALUE`.
+    case "put", "set":  // `put KEY=VALUE` becomes `put KEY VALUE`, unless parsing dropped quotes or backslashes.
       guard !word.looksLikeFlag, word.sourceIfLossy == nil, let equals = word.bytes.firstIndex(of: UInt8(ascii: "=")),
         equals > 0
       else { return nil }
@@ -34,7 +34,7 @@ enum MisreadCommand {
 
   /// Turns `echo VALUE > KEY` and `echo VALUE | put KEY` into `put`. etch's `echo` would just print the operator.
   private static func correction(ofEcho arguments: [Word], in statement: Statement) -> Correction? {
-    guard let tail = statement.tail else { return nil }
+    guard let tail = statement.tail else { return nil }  // The pipe or redirection.
     let reason = "`put` writes a key; to write a file instead, use `!echo …`"
     var target = statement.words.dropFirst(tail.index + 1)
     switch tail.kind {

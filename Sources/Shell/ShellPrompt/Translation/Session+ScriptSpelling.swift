@@ -27,6 +27,7 @@ extension Session {
     return key.isBare && key.text.contains(/(\/|@-?\d+)$/) && parsed.command.parameters[0].kind == .key
   }
 
+  /// The lines with which a script can do what the prompt would do for `line`. Nil if they wouldn't avoid the error.
   private func scriptLines(for line: Line, failedWith error: ShellError) -> [String]? {
     let commands = translator.translate(line.statement)
     guard commands.allSatisfy(\.isValid) else { return nil }

@@ -12,7 +12,7 @@ struct Translation {
   }
 
   let typed: Statement
-  let kind: LineKind
+  let kind: LineKind  // Whether the line is in etch's syntax, or was pasted from a shell script.
   var meaning = Meaning.command
   /// What to run. It may still be invalid, in which case its error is more helpful than "unknown command".
   var line: Line
@@ -22,6 +22,7 @@ struct Translation {
   var isCertain = false
 
   /// Splits `get K | jq … | put K` into `get K | jq …` and `put K`. Nil if the line is not a read piped into `put`.
+  /// A statement's `tail` starts at its first pipe or redirection, and a word's `sign` is the operator that it spells.
   var pipedPut: (source: Statement, put: Statement)? {
     guard layers.count == 1, layers[0].command.effects == .readsKeys, var tail = statement.tail, tail.kind == .pipe,
       let lastPipe = statement.words.lastIndex(where: { $0.sign != nil }), statement.words[lastPipe].sign == .pipe
@@ -56,9 +57,9 @@ struct Translation {
 
   private static func makesChanges(_ parsed: CommandTable.Parsed) -> Bool {
     switch parsed.command.name {
-    case "lab status", "lab timeline": return false
+    case "lab status", "lab timeline": return false  // The other `lab` commands change the embedded cluster.
     case "connect", "login", "unwatch": return true
-    case "use": return !parsed.words.isEmpty
+    case "use": return !parsed.words.isEmpty  // Without an argument, it only lists the contexts.
     default:
       let effects = parsed.effects
       return parsed.command.place == .lab || effects.writes || !effects.isDisjoint(with: [.runsLines, .runsPrograms])

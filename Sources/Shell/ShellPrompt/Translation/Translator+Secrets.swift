@@ -9,7 +9,7 @@ extension Translator {
     let rule = table.systemLineRule(settings)
     let statements = try? Tokenizer.statements(in: line, rule: rule) { awaitsNextLine(after: $0) }
     let commands = statements?.flatMap(translate) ?? []
-    // Don't look for mistyped logins in a line that translates to valid reads, such as `cat user:1`.
+    // Look for mistyped logins, unless the line translates to valid reads only, as `cat user:1` does.
     finder.suspectsTypos = commands.isEmpty || commands.contains { !$0.isValid || $0.makesChanges }
     if finder.holdsSecret(line) { return true }
     for command in commands {

@@ -19,7 +19,7 @@ extension Translator {
   }
 
   /// Translates the complete words before the cursor, so that the next word can be completed: `ll` becomes `ls -l`,
-  /// and `sudo etcdctl get` becomes `get`. Other words are returned unchanged.
+  /// and `sudo etcdctl get` becomes `get`. Of `… | put`, only the `put` is kept. Other words are returned unchanged.
   func wordsForCompletion(_ line: [Word]) -> [Word] {
     if let pipe = line.lastIndex(where: { $0.sign == .pipe }), line.dropFirst(pipe + 1).first?.isKeyword("put") == true
     {

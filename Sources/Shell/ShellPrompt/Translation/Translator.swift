@@ -11,7 +11,7 @@ struct Translator: Sendable {
   let table: CommandTable
   var settings = Settings()
   var variables = Variables()
-  var exported: [String: Word] = [:]
+  var exported: [String: Word] = [:]  // The variables from earlier `export` lines.
 
   /// The number of leading words that are searched for a command's name. The limit keeps each keystroke fast.
   private static let leadingWordLimit = 8
@@ -26,7 +26,7 @@ struct Translator: Sendable {
     guard let rejected = list.first(where: { !understands($0) }) else { return list }
     // Try the line as a single command, because the separator may be plain text, as in `put /motd closed; back soon`.
     let whole = translate(command: line)
-    let rejectedPartParses = !rejected.layers.isEmpty
+    let rejectedPartParses = !rejected.layers.isEmpty  // `layers` is empty for a command that doesn't parse.
     let isSingleCommand = whole.isValid || whole.isChanged || rejectedPartParses
     return isSingleCommand ? [whole] : list
   }
@@ -38,7 +38,8 @@ struct Translator: Sendable {
     return words.contains(where: \.mayHaveVariables) && table.beginsCommand(words[0].text)
   }
 
-  /// True unless a final `&&`, `||` or `|` is an argument, as in `grep -F |`. In a line pasted from Bash, it never is.
+  /// Whether a final `&&`, `||` or `|` continues the line. False if the operator is an argument of a valid command, as
+  /// in `grep -F |`. In a line pasted from Bash, it is never an argument.
   func awaitsNextLine(after line: Statement) -> Bool {
     guard let last = translate(line).last, last.isValid, last.pasted == nil else { return true }
     return last.statement.trailingOperator == nil
@@ -69,7 +70,8 @@ struct Translator: Sendable {
     }
     let candidates = candidates(for: translation)
     if let best = candidates.first(where: { $0.meaning != .command || $0.isValid }) { return best }
-    // No candidate is valid, so choose the most helpful error. For an etch command, the last candidate keeps its name.
+    // No candidate is valid, so choose the most helpful error. For an etch command, take the last candidate, which
+    // usually translates only the flags. Otherwise take the first candidate that changes the statement.
     if let first = statement.words.first, let command = table[table.canonicalFirstWord(first.text)], command.readsFlags
     {
       return candidates.last ?? translation
@@ -97,6 +99,7 @@ struct Translator: Sendable {
       var candidate = typed
       candidate.line = parse(
         typed.statement.replacingCommand(with: words[..<commandStart] + flags.words, pipedTo: rewrite.pipe))
+      // Give the rule's reason, unless only the flags were translated.
       if rewrite.words != command || flags.reasons.isEmpty { candidate.reasons.append(rewrite.reason) }
       candidate.reasons += flags.reasons
       candidate.isCertain = rewrite.isCertain

@@ -6,7 +6,7 @@ enum UnixSpelling {
     jobCommand(words) ?? expandingBraces(words) ?? sortedListing(words) ?? forcedRemoval(words) ?? assignment(words)
   }
 
-  /// `kill -9 %1 %2` and `fg %1`. Without a number, `%%` selects the job that the command would use by default.
+  /// `kill -9 %1 %2` and `fg %1`. `%%` and its synonyms are dropped, so that the command uses its default job.
   private static func jobCommand(_ words: [Word]) -> Rewrite? {
     let name = words[0].text
     guard ["kill", "stop", "unwatch", "fg"].contains(name) else { return nil }
@@ -55,7 +55,7 @@ enum UnixSpelling {
       reason: "this command does not take -f in etch", isCertain: true)
   }
 
-  /// `NAME=VALUE`, as runbooks use it to define their endpoints.
+  /// `NAME=VALUE`, as in runbooks. Skips a word that has a backtick, or whose parsing dropped quotes or backslashes.
   private static func assignment(_ typed: [Word]) -> Rewrite? {
     let words = Array(typed.drop { $0.text == "export" })
     guard words.count == 1, words[0].sourceIfLossy == nil, !words[0].bytes.contains(UInt8(ascii: "`")),

@@ -26,7 +26,7 @@ package final class Console: Sendable {
     case file
     /// Any other standard output.
     case stream
-    /// A program, a file or a variable that the line names.
+    /// The target of the command's pipe, `>` or `let`: a program, a file or a variable.
     ///
     /// - Parameters:
     ///   - replacedFile: the file after `>`, which the first output empties.
@@ -68,11 +68,11 @@ package final class Console: Sendable {
   /// True if a person reads the results.
   package var isTerminal: Bool { destination.isTerminal }
   package var isColored: Bool { destination == .terminal(isColored: true) }
-  /// False in a pipeline, whose last program may have the screen.
+  /// True if progress may be drawn on the terminal. False in a pipeline, whose last program may have the screen.
   package var showsProgress: Bool { isTerminal || (destination == .file && isErrorTerminal) }
   package var isRedirected: Bool { if case .redirection = destination { true } else { false } }
   package var replacedFile: String? { if case .redirection(let file, _) = destination { file } else { nil } }
-  /// True if the session's output format doesn't apply, because a variable keeps the result.
+  /// True if the output goes to a variable, through programs or directly (`result`). The session's format is ignored.
   package var isPlain: Bool { if case .redirection(_, isPlain: true) = destination { true } else { result != nil } }
 
   /// True if further output is discarded.
@@ -173,7 +173,7 @@ package final class Console: Sendable {
     guard !buffer.isEmpty else { return }
     send(buffer, toErrors: false)
     let isAtLineStart = buffer.last == UInt8(ascii: "\n") || buffer.last == UInt8(ascii: "\r")
-    isMidLine.store(destination != .file && !isAtLineStart, ordering: .relaxed)
+    isMidLine.store(destination != .file && !isAtLineStart, ordering: .relaxed)  // A file is not on the screen.
     buffer.removeAll(keepingCapacity: true)
   }
 

@@ -8,7 +8,7 @@ package final class KeptResult: Console.Sink {
   private struct State {
     var output: [UInt8] = []
     var value: [UInt8]?
-    var revision: Int64?
+    var revision: Int64?  // The revision that the command read or wrote, which is stored with the variable.
     var isFull = false
   }
 
@@ -35,7 +35,7 @@ package final class KeptResult: Console.Sink {
   package func write(_ bytes: [UInt8], toErrors: Bool) {
     if toErrors { return errors.writeError(String(decoding: bytes, as: UTF8.self)) }
     state.withLock { state in
-      let finalNewline = bytes.last == UInt8(ascii: "\n") ? 1 : 0
+      let finalNewline = bytes.last == UInt8(ascii: "\n") ? 1 : 0  // It won't be part of the value.
       if state.output.count + bytes.count - finalNewline > Self.limit.bytes { state.isFull = true }
       if !state.isFull { state.output += bytes }
     }
@@ -49,7 +49,7 @@ package final class KeptResult: Console.Sink {
     }
   }
 
-  /// Takes the ID or the revision from a response that is about to be printed.
+  /// Records a response's revision. In the simple format, a put's revision or a new lease's ID becomes the value.
   package func take(_ output: CommandOutput, in format: OutputFormat) {
     let (text, revision): (String?, Int64?) =
       switch output {

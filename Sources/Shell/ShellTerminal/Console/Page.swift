@@ -115,7 +115,7 @@ package final class Page: Console.Sink {
     screen.takeTerminalBack()
   }
 
-  /// The number of screen rows that a text takes. Colours take no space.
+  /// The number of screen rows that a text's complete lines take. Colours take no space.
   package static func rows(of bytes: [UInt8], columns width: Int) -> Int {
     bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).dropLast().reduce(0) { rows, line in
       let text = String(decoding: line, as: UTF8.self).withoutColors

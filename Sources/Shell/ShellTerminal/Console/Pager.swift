@@ -24,7 +24,7 @@ package final class Pager: Sendable {
   }
 
   /// Makes `less` exit on Ctrl-C (-K) and say how to quit (-Ps, whose text ends at `$`). The user's own options come
-  /// last, so they take precedence. The default is git's: show colours, and leave the text on the screen.
+  /// last, so they take precedence. Without any, git's -FRX shows colours and leaves the text on the screen.
   private static var lessOptions: String {
     let userOptions = getenv("LESS").map { String(cString: $0) } ?? "-FRX"
     return "-K -Psq quits, space scrolls down, / searches?e (end).$ \(userOptions)"

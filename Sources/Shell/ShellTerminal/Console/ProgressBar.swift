@@ -30,7 +30,6 @@ package final class ProgressBar: Sendable {
     if count < total { draw(total: total) { _ in count } } else { end() }
   }
 
-  /// Removes the bar.
   package func end() { console.showStatus(nil) }
 
   private func draw(total: Int?, newCount: (Int) -> Int) {

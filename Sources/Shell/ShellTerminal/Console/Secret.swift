@@ -31,9 +31,7 @@ package enum Secret {
     String(decoding: line.last == UInt8(ascii: "\r") ? line.dropLast() : line[...], as: UTF8.self)
   }
 
-  /// Asks at the terminal, and doesn't show what is typed.
-  ///
-  /// - Returns: nil if there is no terminal.
+  /// Asks at the terminal, and doesn't show what is typed. Returns nil if there is no terminal.
   package static func ask(_ prompt: String) -> String? {
     let terminal = open("/dev/tty", O_RDWR | O_CLOEXEC)
     guard terminal >= 0 else { return nil }

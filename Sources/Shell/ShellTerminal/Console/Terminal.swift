@@ -2,11 +2,8 @@ import Platform
 
 /// The terminal on which the process was started, if any.
 package struct Terminal {
-  /// True if a person types the input.
   package let isInputTerminal: Bool
-  /// True if a person reads the results.
   package let isOutputTerminal: Bool
-  /// True if a person reads the errors.
   package let isErrorTerminal: Bool
   /// True if the terminal supports colours, and NO_COLOR isn't set.
   package let isColored: Bool

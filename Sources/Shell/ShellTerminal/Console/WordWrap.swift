@@ -14,7 +14,7 @@ extension String {
     var rest = split(separator: "\n", omittingEmptySubsequences: false)[...]
     while var line = rest.popFirst().map(String.init) {
       if line.columnCount > width, !line.isSuggestedCommand {
-        while !line.hasPrefix(" "), let next = rest.first, next.continuesParagraph {
+        while !line.hasPrefix(" "), let next = rest.first, next.continuesParagraph {  // Indented lines stand alone.
           line += " " + next
           rest.removeFirst()
         }

@@ -51,7 +51,7 @@ package final class ChildProcess: Sendable {
   private static let running = Mutex<[ChildProcess]>([])
 
   private let id: pid_t
-  private let tag: String
+  private let tag: String  // Marks the program's descendants through their environment.
   private let policy: StopPolicy
   private let owner: Owner
   private let state = Mutex(State())
@@ -70,7 +70,6 @@ package final class ChildProcess: Sendable {
   ///   - console: if set, receives the program's output, and the program does not inherit etch's standard input.
   ///     The program is stopped if the console becomes full.
   ///   - withErrors: whether the console gets standard error, too.
-  ///   - input: the program's standard input.
   ///   - descriptor: the program's standard output if there is no console; closed here.
   package static func start(
     _ words: [String], adding variables: [(String, String)], for owner: Owner, printingOn console: Console? = nil,
@@ -93,7 +92,7 @@ package final class ChildProcess: Sendable {
     if output != nil, case .own = input { input = .nothing }
     // A random tag of fixed length in the environment lets `ProcessTree` recognise the program's descendants.
     let tag = String(UInt64.random(in: (1 << 63)...UInt64.max), radix: 36)
-    let outerTags = getenv(ProcessTree.tagVariable).map { String(cString: $0) + "," } ?? ""
+    let outerTags = getenv(ProcessTree.tagVariable).map { String(cString: $0) + "," } ?? ""  // From an enclosing etch.
     let environment = environment(adding: variables + [(ProcessTree.tagVariable, outerTags + tag)])
     do {
       let child = try running.withLock { running throws(ShellError) in
@@ -120,7 +119,7 @@ package final class ChildProcess: Sendable {
   }
 
   /// Runs a program as if in etch's place: it gets the standard streams, and the signals that would end etch. Returns
-  /// its status when none of its processes is left.
+  /// its status when none of its processes is left. Calls `willForward` before it passes on a signal.
   package static func runForwardingSignals(
     _ words: [String], adding variables: [(String, String)], for owner: Owner, output: Int32?,
     willForward: @escaping @Sendable () -> Void
@@ -150,7 +149,6 @@ package final class ChildProcess: Sendable {
   /// True if the process is a program that was started here.
   static func supervises(_ id: pid_t) -> Bool { running.withLock { $0.contains { $0.id == id } } }
 
-  /// True while a program is being stopped.
   package static var isStoppingAny: Bool { running.withLock { $0.contains(where: \.isStopping) } }
 
   private var isStopping: Bool { state.withLock { $0.stopPhase == .inProgress } }
@@ -201,7 +199,7 @@ package final class ChildProcess: Sendable {
   static func stopAllBeforeExit() {
     running.withLock { running in
       for child in running {
-        let isReserved = child.state.withLock { $0.reserveID() }
+        let isReserved = child.state.withLock { $0.reserveID() }  // Never released, so it is never reaped.
         if isReserved { child.stop() }
       }
       while running.contains(where: \.isStopping) { usleep(10_000) }
@@ -227,7 +225,7 @@ package final class ChildProcess: Sendable {
   private func stopLeftovers(including orphans: Orphans) async {
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
       startThread { [self] in
-        // End the witness process first, because the search for orphans is much faster if etch has no children.
+        // End `SignalWitness`'s own child first, because the search for orphans is much faster if etch has no children.
         SignalWitness.stopAndGetSignal()
         ProcessStopper(ProcessTree(root: nil, tag: tag, orphans: orphans), owner: owner).stop(because: .leftovers)
         continuation.resume()
@@ -242,7 +240,7 @@ package final class ChildProcess: Sendable {
     // If a signal to the whole process group killed the program, give etch time to receive that signal too.
     let wasKilled = info.si_code == Int32(CLD_KILLED)
     if wasKilled, state.withLock({ $0.stopPhase == .notRequested }) { SignalWitness.waitForSignalDelivery() }
-    // After a signal, stop the descendants too, unless it was a Ctrl-C that an interactive program has survived.
+    // If etch has received a signal, stop the descendants too, unless it was a Ctrl-C that did not kill the program.
     if let signal = Termination.lastSignal, wasKilled || signal != SIGINT { stop() }
     while !reapUnlessReserved() { stopEnded.wait() }
     Self.running.withLock { $0.removeAll { $0 === self } }

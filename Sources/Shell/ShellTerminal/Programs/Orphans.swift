@@ -33,7 +33,7 @@ struct Orphans {
           let id = info._sifields._sigchld.si_pid
           // Leave supervised programs to `ChildProcess`, which needs their exit status.
           if ChildProcess.supervises(id) {
-            usleep(10_000)
+            usleep(10_000)  // `waitid` keeps reporting the program until it is reaped.
           } else if SignalWitness.isWitness(id) {
             SignalWitness.stopAndGetSignal()
           } else {

@@ -28,11 +28,11 @@ final class ProcessStopper {
     }
   }
 
-  private var tree: ProcessTree
+  private var tree: ProcessTree  // The program and its descendants, which are called its members.
   private let owner: ChildProcess.Owner
-  /// The last signal that each process has received. It is not repeated, as many programs would skip their cleanup.
+  /// The last signal that each process has received. No signal is sent twice, as many programs would then skip cleanup.
   private var lastSignals: [pid_t: Int32] = [:]
-  private var unstoppable: Set<pid_t> = []
+  private var unstoppable: Set<pid_t> = []  // The processes that etch may not signal, or that survived SIGKILL.
   /// The descriptions of the signalled processes, which can't be looked up after they have exited.
   private var names: [pid_t: String] = [:]
 
@@ -48,7 +48,7 @@ final class ProcessStopper {
     let deadline: ContinuousClock.Instant? = hasDeadline ? .now + reason.gracePeriod : nil
     if reason == .signal { recordGroupSignal() }
     send(signal, to: tree.findMembers().filter { $0 == tree.root && lastSignals[$0] == nil })
-    var programEnd = ContinuousClock.now
+    var programEnd = ContinuousClock.now  // The last time at which the program was seen alive.
     let hasEnded = wait(until: deadline) { members in
       if isProgramAlive(among: members) { programEnd = .now }
       let due = members.filter { isDue($0, among: members, because: reason, programEnd: programEnd) }
@@ -73,7 +73,8 @@ final class ProcessStopper {
     if members.isEmpty { return }
     SignalWitness.waitForSignalDelivery()
     guard let signal = SignalWitness.stopAndGetSignal() else { return }
-    // Skip processes that ignore the signal, as background jobs do with SIGINT, and `nohup` does with SIGHUP.
+    // Mark only the members in etch's process group that it may signal (`kill` with 0). Skip those that ignore the
+    // signal, as background jobs do with SIGINT, and `nohup` does with SIGHUP.
     for id in members where getpgid(id) == getpgrp() && kill(id, 0) == 0 && !ProcessTable.process(id, ignores: signal) {
       lastSignals[id] = signal
     }
@@ -87,6 +88,7 @@ final class ProcessStopper {
   ) -> Bool {
     // Don't signal a process a second time, unless etch itself has received SIGTERM.
     if lastSignals[id] != nil, Termination.lastSignal != SIGTERM { return false }
+    // The program comes first. Any other process is due once its parent has exited and its delay has passed.
     if isProgramAlive(among: members) { return id == tree.root }
     guard let parent = ProcessTable.liveEntry(id)?.parent, !members.contains(parent) else { return false }
     return .now >= programEnd + reason.delay(forFilter: ProcessTable.isFilter(id))
@@ -114,9 +116,7 @@ final class ProcessStopper {
     return killed.filter { !unstoppable.contains($0) }
   }
 
-  /// Sends a signal to the processes that have not received it yet.
-  ///
-  /// - Returns: the processes that were signalled.
+  /// Sends a signal to the processes that have not received it yet, and returns those that were signalled.
   @discardableResult private func send(_ signal: Int32, to ids: Set<pid_t>) -> [pid_t] {
     var suspended: [pid_t] = []
     var refused: [pid_t] = []

@@ -6,7 +6,7 @@ import Platform
 /// rest of a pipeline, and would survive a SIGKILL to etch's group. Its processes are therefore found by their parents,
 /// or, if the parent has exited, by a tag in their environment.
 struct ProcessTree {
-  /// Holds one tag for each etch among a process's ancestors.
+  /// The environment variable that holds one random tag for each etch among a process's ancestors.
   static let tagVariable = "ETCH_PROCESS_TAGS"
 
   /// The program's PID, or nil if the program has already been reaped.
@@ -14,7 +14,7 @@ struct ProcessTree {
   /// The tag in the environment of the program's descendants. Nil if only the program itself is to be stopped.
   private let tag: String?
   private let orphans: Orphans?
-  private var members: Set<pid_t> = []
+  private var members: Set<pid_t> = []  // The result of the last `findMembers`.
   /// The processes whose environment doesn't have the tag.
   private var untagged: Set<pid_t> = []
 

@@ -17,7 +17,7 @@ enum SignalWitness {
       close(input)
       kill(id, SIGCONT)  // A suspended `cat` would never exit.
       let status = ProcessTable.reap(id)
-      signal = status > 128 ? status - 128 : nil
+      signal = status > 128 ? status - 128 : nil  // `reap` returns 128 + the number of the signal.
     }
   }
 

@@ -41,9 +41,7 @@ package struct ListCursor: Sendable, Equatable {
 package struct TextEntry: Sendable, Equatable {
   package var text: String
 
-  package init(text: String) {
-    self.text = text
-  }
+  package init(text: String) { self.text = text }
 
   package mutating func take(_ key: Key) {
     switch key {

@@ -41,7 +41,7 @@ package struct ScreenLine: Sendable, Equatable, ExpressibleByStringInterpolation
       return line
     }
     var line = ScreenLine()
-    var remainingColumns = columns - 1
+    var remainingColumns = columns - 1  // The ellipsis takes one column.
     for piece in pieces {
       let text = piece.text.prefix(columns: remainingColumns)
       line.add(text, piece.style)
@@ -62,7 +62,7 @@ package struct ScreenLine: Sendable, Equatable, ExpressibleByStringInterpolation
       var text = ""
       for character in piece.text {
         let width = character.isASCII ? 1 : String(character).columnCount
-        if usedColumns + width > max(columns, 2) {
+        if usedColumns + width > max(columns, 2) {  // A row must have room for a double-width character.
           rows[rows.count - 1].add(exchange(&text, with: ""), piece.style)
           rows.append(ScreenLine())
           usedColumns = 0

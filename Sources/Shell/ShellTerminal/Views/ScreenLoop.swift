@@ -12,7 +12,7 @@ package final class ScreenLoop<View: ScreenView>: Sendable {
   private let console: Console
   private let isColored: Bool
   private let inputs = Mutex<[ScreenInput<View.Answer>]>([])
-  private let arrivals = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+  private let arrivals = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))  // Wakes up `run`.
   private let screen = Mutex<FullScreen?>(nil)
 
   package init(on console: Console, isColored: Bool) {

@@ -8,6 +8,7 @@ extension KubernetesObject {
     ["metadata", "annotations", "deployment.kubernetes.io/revision"],
     ["metadata", "annotations", "endpoints.kubernetes.io/last-change-trigger-time"], ["status", "observedGeneration"],
   ].map { $0.map(FieldChange.Step.member) }
+  /// The bookkeeping fields within each item of `status.conditions`.
   private static let conditionFields = [
     "lastTransitionTime", "lastUpdateTime", "lastHeartbeatTime", "lastProbeTime", "observedGeneration",
   ].map(FieldChange.Step.member)
@@ -47,7 +48,8 @@ extension KubernetesObject {
     let updatedEntries = managerEntries.filter { !oldStamps.contains(stamp($0)) }
     if let manager = onlyManager(of: updatedEntries) { return manager }
     let hasNewGeneration = old?.document["metadata"]?["generation"]?.bytes != document["metadata"]?["generation"]?.bytes
-    // If neither an entry nor the generation changed, the write probably bypassed the API server, so name no manager.
+    // If no entry was updated, a new generation makes every entry a candidate. Without a new generation, the write
+    // probably bypassed the API server, so there is no candidate.
     let candidates = (updatedEntries.isEmpty && hasNewGeneration) ? managerEntries : updatedEntries
     let owners = candidates.filter { entry in
       changes.contains { $0.new != nil && entry.owns($0.path) }

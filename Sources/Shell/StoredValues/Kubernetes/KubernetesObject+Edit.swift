@@ -7,9 +7,7 @@ extension KubernetesObject {
 
   /// The value to store for edited YAML, in the object's encoding. If the YAML omits `managedFields`, they are kept.
   ///
-  /// Only types are checked. The API server's validation and admission are bypassed.
-  ///
-  /// - Returns: nil if the text has the same data as before.
+  /// Only types are checked, bypassing the API server's validation and admission. Nil if the data is unchanged.
   package func value(afterEdit text: Data) throws(Document.Flaw) -> Data? {
     var edited = try parseAndValidate(text)
     if edited["metadata"]?["managedFields"] == nil {

@@ -13,7 +13,7 @@ package struct KubernetesObject {
     case json, cbor
   }
 
-  static let mark = Array("k8s\0".utf8)
+  static let mark = Array("k8s\0".utf8)  // The magic bytes before the protobuf envelope.
 
   let encoding: Encoding
   /// The data that the API server would send, before it adds the resource version and defaults.
@@ -21,7 +21,7 @@ package struct KubernetesObject {
 
   private static let knownPrefixes = [mark, Document.cborMark, Array(#"{"apiVersion""#.utf8), Array(#"{"kind""#.utf8)]
 
-  private static let versionField = Array(#"apiVersion":"#.utf8)
+  private static let versionField = Array(#"apiVersion":"#.utf8)  // Finds JSON that starts with another field.
 
   /// A cheap test of whether a value starts like an object. The API server always writes an object's type first.
   package static func hasObjectPrefix(_ value: Data) -> Bool {
@@ -39,8 +39,7 @@ package struct KubernetesObject {
     }
     if value.starts(with: Self.mark) {
       var decoder = ProtobufDecoder()
-      guard let envelope = Self.envelope(of: value), let document = decoder.object(in: envelope)
-      else { return nil }
+      guard let envelope = Self.envelope(of: value), let document = decoder.object(in: envelope) else { return nil }
       encoding = .protobuf(envelope: envelope)
       self.document = document
     } else if value.starts(with: Document.cborMark) {
@@ -82,9 +81,7 @@ package struct KubernetesObject {
   /// True if the stored value is text, which can be read and edited as it is.
   package var isJSON: Bool { if case .json = encoding { true } else { false } }
 
-  /// The object as `kubectl get -o yaml` prints it.
-  ///
-  /// - Parameter showsManagedFields: like kubectl's `--show-managed-fields`.
+  /// The object as `kubectl get -o yaml` prints it, with or without `--show-managed-fields`.
   package func yaml(showsManagedFields: Bool = false) -> [UInt8] {
     var shown = document
     if !showsManagedFields { shown["metadata"]?["managedFields"] = nil }
@@ -100,6 +97,7 @@ extension Document {
 }
 
 extension ProtobufDecoder {
+  /// Decodes an envelope. Its field 1 has the API version (1) and the kind (2), and its field 2 is the object.
   mutating func object(in envelope: ProtobufFields) -> Document? {
     guard let type = envelope[1]?.bytes.flatMap(ProtobufFields.init), let version = type[1]?.bytes,
       let kind = type[2]?.bytes, let wire = envelope[2]?.bytes

@@ -34,14 +34,14 @@ enum KubernetesSchema {
     private static let shapes: [String?: Layout.Shape] = ["list": .list, "map": .map, "inline": .inline]
 
     let name: String
-    private(set) var key: [UInt8]
+    private(set) var key: [UInt8]  // The name as bytes.
     let type: String
     let layout: Layout
 
     fileprivate init?(_ line: ArraySlice<UInt8>) {
       let words = line.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) }
       guard let number = Int(words[0]) else { return nil }
-      let marks = words.dropFirst(3)
+      let marks = words.dropFirst(3)  // The shape, `omitempty` and `null`.
       name = words[1]
       key = Array(name.utf8)
       type = words[2]
@@ -90,7 +90,7 @@ enum KubernetesSchema {
   }
 
   private static let lines = Array(kubernetesFieldList.utf8).split(separator: UInt8(ascii: "\n"))
-  private static let headings = lines.filter { !$0.contains(UInt8(ascii: " ")) }
+  private static let headings = lines.filter { !$0.contains(UInt8(ascii: " ")) }  // The messages' names.
   private static let indices = Dictionary(
     uniqueKeysWithValues: zip(headings.map { String(decoding: $0, as: UTF8.self) }, 1...))
 

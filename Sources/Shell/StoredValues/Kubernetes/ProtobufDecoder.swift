@@ -72,7 +72,7 @@ struct ProtobufDecoder {
     var members: [Document.Member] = []
     members.reserveCapacity(positions.count)
     var unknown: [UnsafeProtobufField] = []
-    var end = positions.lowerBound
+    var end = positions.lowerBound  // The first wire field that has not been handled yet.
     let fields = messages[type]
     for index in fields.indices {
       let layout = fields[index].layout
@@ -87,6 +87,7 @@ struct ProtobufDecoder {
         continue
       }
       let isSkippable = skipsManagedFields && depth == 2 && layout.isManagedFields  // In the top-level metadata.
+      // Skip only well-formed entries. Malformed ones must still appear, as an unknown field.
       if isSkippable, (start..<end).allSatisfy({ isMessage(fieldStack[$0].value) }) { continue }
       guard let value = value(at: start..<end, with: layout) else {
         unknown += fieldStack[start..<end]
@@ -137,7 +138,7 @@ struct ProtobufDecoder {
   private mutating func mapEntry(
     _ entry: UnsafeProtobufField.Value, as type: KubernetesSchema.ValueType
   ) -> Document.Member? {
-    guard let wire = entry.bytes else { return nil }
+    guard let wire = entry.bytes else { return nil }  // A message with the key in field 1 and the value in field 2.
     return withFields(of: wire) { decoder, pair in
       guard let key = decoder.lastValue(ofField: 1, in: pair)?.bytes else { return nil }
       let value = decoder.lastValue(ofField: 2, in: pair) ?? .bytes(Bytes(start: nil, count: 0))
@@ -175,7 +176,7 @@ struct ProtobufDecoder {
       let raw = bytes(1)
       if raw.isEmpty { return .null }
       let value = (try? Document(json: raw)) ?? Document(cbor: raw[...]) ?? .text(raw)
-      originals?[Original("", value)] = Array(wire)
+      originals?[Original("", value)] = Array(wire)  // Embedded JSON has no name: its data alone identifies it.
       return value
     }
   }

@@ -37,7 +37,7 @@ struct ProtobufEncoder {
         wire += values.flatMap { $0.field(field.layout.number) }
       }
     }
-    var remaining: [Document.Member] = []
+    var remaining: [Document.Member] = []  // An unchanged unknown field gets its stored bytes back. Others remain.
     for member in members {
       let unknownField = ProtobufDecoder.Original("\(KubernetesSchema.index(of: type)) \(member.name)", member.value)
       if let original = originals[unknownField] { wire += original } else { remaining.append(member) }
@@ -95,7 +95,7 @@ struct ProtobufEncoder {
 
   private func special(_ document: Document, _ form: SpecialForm, _ path: String) throws(Flaw) -> ProtobufFields.Value {
     switch form {
-    case .time, .microTime:
+    case .time, .microTime:  // The year must have four digits, and the time be in whole seconds or microseconds.
       if document.meaning == .null { return .bytes([]) }
       guard let time = document.string.flatMap(KubernetesTime.init), time.text(withMicroseconds: true) != nil,
         time.nanoseconds % (form == .time ? 1_000_000_000 : 1000) == 0

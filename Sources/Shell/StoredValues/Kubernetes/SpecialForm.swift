@@ -31,9 +31,7 @@ struct KubernetesTime {
 
   /// Formats the time as RFC 3339. Returns nil if the year doesn't have four digits.
   func text(withMicroseconds: Bool) -> [UInt8]? {
-    guard Self.fourDigitYears.contains(seconds), (0..<1_000_000_000).contains(nanoseconds) else {
-      return nil
-    }
+    guard Self.fourDigitYears.contains(seconds), (0..<1_000_000_000).contains(nanoseconds) else { return nil }
     // Foundation's calendar is not used: it is several times slower, and differs from Go's for dates before 1582.
     var time = time_t(seconds)
     var parts = tm()
@@ -42,7 +40,7 @@ struct KubernetesTime {
     func write(_ number: Int32, at digits: Range<Int>) {
       var rest = number
       for position in digits.reversed() {
-        text[position] += UInt8(rest % 10)
+        text[position] += UInt8(rest % 10)  // Adds the digit to the template's "0".
         rest /= 10
       }
     }

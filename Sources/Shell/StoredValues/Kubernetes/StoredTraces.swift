@@ -13,6 +13,7 @@ import Essentials
 ///     Base64                                  the bytes that the word encodes, in one of four alignments
 ///     a field name, keyword, number or time   nothing, so such a word can't be used
 package struct StoredTraces {
+  /// The field names and keywords that decoding adds to the YAML, so that they need not be in the stored bytes.
   private static let vocabulary = Array((kubernetesFieldList + " apiVersion kind true false null binary").utf8)
 
   private var traces = [Array(#"\u"#.utf8), Array(#"\/"#.utf8)]
@@ -56,7 +57,7 @@ package struct StoredTraces {
       let end = offset + word.count
       var digits = Data(repeating: UInt8(ascii: "A"), count: (end + 3) / 4 * 4)  // Whole groups of zero bits.
       digits.replaceSubrange(offset..<end, with: word)
-      return Data(base64Encoded: digits).map { Array($0.prefix(end * 6 / 8).dropFirst(offset)) }
+      return Data(base64Encoded: digits).map { Array($0.prefix(end * 6 / 8).dropFirst(offset)) }  // A digit has 6 bits.
     }
   }
 }

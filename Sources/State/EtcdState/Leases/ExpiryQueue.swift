@@ -1,12 +1,11 @@
 import HeapModule
 
-/// The deadlines of leases, which only the primary lessor tracks. The caller passes in the time, from a monotonic
-/// clock.
+/// The deadlines of leases, which only the primary lessor tracks. The caller passes in times from a monotonic clock.
 ///
 ///     deadlines   7: 12.5 s   9: 30 s                 the current deadlines
 ///     heap        (10 s, 7) (12.5 s, 7) (30 s, 9)     outdated entries are dropped when they come up
 public struct ExpiryQueue: Sendable {
-  /// Time to revoke an expired lease before it is reported again.
+  /// How long the caller has to revoke an expired lease before `takeExpired` returns that lease again.
   static let retryInterval = Duration.seconds(3)
 
   private var deadlines: [Int64: Duration] = [:]
@@ -27,7 +26,7 @@ public struct ExpiryQueue: Sendable {
     deadlines[id] = deadline
     paused[id] = nil
     heap.insert(Entry(time: deadline, id: id))
-    // Each renewal leaves an outdated entry. Drop them before they outnumber the leases.
+    // Each renewal leaves an outdated entry. Rebuild the heap once such entries clearly outnumber the leases.
     if heap.count > 64 + 2 * deadlines.count {
       heap = Heap(deadlines.map { Entry(time: $0.value, id: $0.key) })
     }
@@ -58,8 +57,7 @@ public struct ExpiryQueue: Sendable {
   /// The next time to call `takeExpired`; nil if there are no leases.
   public var nextDeadline: Duration? { heap.min?.time }
 
-  /// Returns expired leases, at most `limit`. Each is returned again after ``retryInterval`` until it is removed or
-  /// renewed.
+  /// Returns up to `limit` expired leases. Each is returned again after ``retryInterval``, until removed or renewed.
   public mutating func takeExpired(now: Duration, limit: Int) -> [Int64] {
     var expired: [Int64] = []
     while expired.count < limit, let first = heap.min, first.time <= now {

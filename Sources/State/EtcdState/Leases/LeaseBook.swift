@@ -1,6 +1,6 @@
 /// The granted leases and their times to live: the replicated part of lease handling.
 ///
-/// Deadlines are in ``ExpiryQueue``. The keys attached to a lease are found in the store, so the two can't disagree.
+/// Deadlines are in ``ExpiryQueue``. Only the store records which keys a lease has, so no second list can disagree.
 public struct LeaseBook: Sendable, Equatable {
   public struct Grant: Sendable, Equatable {
     /// Seconds as granted.
@@ -13,7 +13,7 @@ public struct LeaseBook: Sendable, Equatable {
       self.remaining = remaining
     }
 
-    /// Seconds that a new primary lessor gives the lease.
+    /// The seconds that the lease has left when a new leader takes over as the primary lessor.
     public var renewal: Int64 { remaining > 0 ? remaining : timeToLive }
   }
 

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// A client's call. It isn't locked, because it is only used on its connection's event loop.
+/// The base class of a client's calls. It needs no lock, because it is only used on its connection's event loop.
 class Call: @unchecked Sendable {
   enum State {
     case new
@@ -27,12 +27,12 @@ class Call: @unchecked Sendable {
     if case .ended = state { true } else { false }
   }
 
-  /// The stream is open, and messages can be sent.
+  /// Called when the stream is open, and messages can be sent.
   func opened(_ stream: UInt32, by handler: ClientHandler) {}
 
   func received(_ message: ByteBuffer, on stream: UInt32, by handler: ClientHandler) {}
 
-  func writable() {}
+  func writable() {}  // Called when flow control lets a waiting sender continue.
 
   /// Called exactly once, when the call ends.
   func ended(_ status: GRPCStatus) {}
@@ -94,6 +94,7 @@ final class StreamedCall: Call, @unchecked Sendable {
 
   private var messages = CircularBuffer<ByteBuffer>()
   private var outcome: GRPCStatus?
+  // The tasks that wait for a message, for the stream to open, and for flow control.
   private var receiver: CheckedContinuation<Incoming, Never>?
   private var opener: CheckedContinuation<Completion, Never>?
   private var senders: [CheckedContinuation<Completion, Never>] = []
@@ -167,7 +168,7 @@ final class StreamedCall: Call, @unchecked Sendable {
     }
   }
 
-  /// Queues a message. Returns nil if it was queued, but flow control requires the sender to wait for `whenWritable`.
+  /// Queues a message. A nil result means success too, but the sender must then wait with `whenWritable`.
   func send(_ message: ByteBuffer, by handler: ClientHandler) -> Completion? {
     guard case .open(let stream) = state else { return .failure(sendAfterEndError) }
     defer { handler.scheduleFlush() }

@@ -11,10 +11,10 @@ final class ClientHandler: CodecHandler {
   /// Called once: with nil after the HTTP/2 handshake, or with the error.
   private var whenReady: ((GRPCConnectionError?) -> Void)?
   private let whenClosed: (GRPCConnectionEnd) -> Void
-  private let whenUnusable: () -> Void
+  private let whenUnusable: () -> Void  // Called when the connection stops accepting new calls.
 
   private var calls: [UInt32: Call] = [:]
-  private var waiting = CircularBuffer<Call>()
+  private var waiting = CircularBuffer<Call>()  // Calls held back by the server's limit of streams.
   /// Why the connection accepts no more calls while others are still open.
   private var drainReason: GRPCConnectionEnd?
   private var closeReason: GRPCConnectionEnd?
@@ -64,7 +64,7 @@ final class ClientHandler: CodecHandler {
     var status = status
     switch call.state {
     case .ended: return
-    case .new, .waiting:
+    case .new, .waiting:  // The call was never sent, so the server can't have processed it.
       if case .local(let reason, _) = status.origin { status.origin = .local(reason, mayHaveBeenProcessed: false) }
     case .open(let stream):
       calls[stream] = nil
@@ -140,13 +140,13 @@ final class ClientHandler: CodecHandler {
 
   /// Closes the connection without calling `whenReady`, because the connection attempt has failed or was cancelled.
   func abandon() {
-    // Keep the closure until the end: releasing it may release the connection, whose deinit also calls `close`.
+    // Retain the closure until `close` returns: releasing it may release the connection, whose deinit calls `close`.
     let callback = whenReady.take()
     withExtendedLifetime(callback) { close(.closedLocally) }
   }
 
   private func handshakeEnded(_ error: GRPCConnectionError?) {
-    // Clear the property first: releasing the closure may release the connection, which calls this again.
+    // Clear `whenReady` first: releasing the closure may release the connection, which calls this method again.
     let callback = whenReady.take()
     callback?(error)
   }
@@ -244,7 +244,7 @@ extension ClientHandler {
     (Array(calls.values) + waiting).lazy.filter { !$0.hasEnded }.compactMap(\.deadline).min()
   }
 
-  /// Pings the server if it is silent for an interval while calls are open, and closes the connection if it stays so.
+  /// Pings a server that sends nothing for an interval while calls are open. Disconnects if the server stays silent.
   private func startKeepAliveTimer() {
     let keepAlive = self.keepAlive!
     let bound = NIOLoopBound(self, eventLoop: loop)

@@ -20,7 +20,7 @@ public final class GRPCConnection: Sendable {
     handler.run { $0.close(gracefully: true) }
   }
 
-  /// Whether new calls can be made. Open calls may continue if not.
+  /// Whether new calls can be made. Calls that are already open may continue after this has become false.
   public var isOpen: Bool {
     usable.load(ordering: .relaxed)
   }
@@ -30,7 +30,7 @@ public final class GRPCConnection: Sendable {
     get async { await handler.read { $0.receivedBytes } }
   }
 
-  /// Whether part of a large response arrived within the last `time`. On a slow link, it delays other responses.
+  /// Whether part of a large response arrived within the last `time`. On a slow link, such data delays other responses.
   public func hasReceivedBulkData(inLast time: Duration) async -> Bool {
     await handler.read { $0.lastBulkRead + TimeAmount(time) > .now() }
   }

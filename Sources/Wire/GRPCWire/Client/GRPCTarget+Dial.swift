@@ -5,7 +5,7 @@ import Platform
 extension GRPCTarget {
   /// Opens a connection to the server: directly, or through the tunnel or proxy. It has no TLS yet.
   ///
-  /// - Parameter timeout: for the connection, and again for the proxy's response.
+  /// - Parameter timeout: the time limit for connecting. A proxy gets the same time again for its response.
   public func dial(on loop: any EventLoop, timeout: Duration) -> EventLoopFuture<any Channel> {
     if let tunnel { return tunnel.connect(to: address, on: loop, timeout: timeout) }
     let connected = (proxy?.address ?? address).connect(on: loop, timeout: TimeAmount(timeout), resolver: resolver)

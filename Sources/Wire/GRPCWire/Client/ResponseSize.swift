@@ -2,7 +2,7 @@
 public enum ResponseSize: Sendable {
   case usual
   case large
-  /// A hard limit in bytes, with typical responses about half as large. A larger message fails the call.
+  /// A limit in bytes: a larger message fails the call. Typical responses are expected to be about half as large.
   case atMost(Int)
   /// Streamed messages of any size. They are delivered in fragments, so memory use stays close to `window` bytes.
   case unbounded(window: Int)

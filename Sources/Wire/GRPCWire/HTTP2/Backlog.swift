@@ -14,6 +14,7 @@ struct Backlog {
     buffer.writeBytes(message)
   }
 
+  /// Adds `head` followed by `message` as one gRPC message. `message` is retained instead of copied.
   mutating func add(keeping message: [UInt8], after head: [UInt8]) {
     prepareToAppend()
     buffer.writeMessagePrefix(length: head.count + message.count)
@@ -33,7 +34,7 @@ struct Backlog {
     uncopied = []
   }
 
-  /// Moves the first bytes to the output. An empty backlog holds no memory.
+  /// Moves the first `length` bytes to `output`, and frees the backlog's memory if nothing is left.
   mutating func move(_ length: Int, to output: inout ByteBuffer) {
     let buffered = min(length, buffer.readableBytes)
     if buffered > 0 { output.writeImmutableBuffer(buffer.readSlice(length: buffered)!) }

@@ -6,7 +6,7 @@ public enum CallTimeout {
     ("H", 3_600_000_000_000), ("M", 60_000_000_000), ("S", 1_000_000_000), ("m", 1_000_000), ("u", 1000), ("n", 1),
   ]
 
-  /// Uses the largest unit that is exact, or else the smallest that fits, rounded up.
+  /// Uses the largest unit that is exact within eight digits. Otherwise rounds up, in the smallest unit that fits.
   static func encode(nanoseconds: Int64) -> String {
     guard nanoseconds > 0 else { return "0n" }
     for unit in units where nanoseconds % unit.nanoseconds == 0 && nanoseconds / unit.nanoseconds <= 99_999_999 {

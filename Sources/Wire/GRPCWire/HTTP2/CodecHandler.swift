@@ -23,8 +23,8 @@ where InboundIn == ByteBuffer, OutboundIn == Never, OutboundOut == ByteBuffer {
   var delaysFlushAfterRead: Bool { get }
 }
 
-/// The timer for all calls of a connection. Most calls end long before their deadline, so there is only one timer, for
-/// the earliest. It isn't changed when a call ends; when it fires, it looks for expired calls.
+/// A connection's only deadline timer, set to the earliest deadline of its calls. Most calls end long before their
+/// deadline, so the timer isn't changed when a call ends. When the timer fires, it looks for expired calls.
 struct DeadlineTimer {
   fileprivate let deadline: NIODeadline
   fileprivate let task: Scheduled<Void>
@@ -34,11 +34,11 @@ struct DeadlineTimer {
 
 /// A handler's state for batching writes within a turn (one iteration) of the event loop.
 struct CodecTurn {
-  fileprivate var isReading = false
+  fileprivate var isReading = false  // True from `channelRead` until `channelReadComplete`.
   fileprivate var isFlushScheduled = false
   fileprivate var isFlushing = false
-  fileprivate var isPausing = false
-  fileprivate var isReadDeferred = false
+  fileprivate var isPausing = false  // Whether a flush is waiting until the loop has polled its sockets.
+  fileprivate var isReadDeferred = false  // Whether a read was held back, because too much output is unwritten.
   fileprivate var unflushedResponses = 0
 }
 
@@ -112,7 +112,7 @@ extension CodecHandler {
   }
 
   func channelWritabilityChanged(context: ChannelHandlerContext) {
-    // Ignore changes that `flush` itself causes: it is still looping, and would discard any output added now.
+    // Ignore changes that `flush` itself causes: it is in the middle of a write, and would discard output added now.
     guard context.channel.isWritable, !turn.isFlushing else { return }
     // Yield before a large write, because hundreds of such connections may become writable in the same turn.
     if codec.backlogBytes > maxWrittenAtOnce { return flushAfterPause() }
@@ -159,5 +159,5 @@ private let maxUnwritten = 1 << 20
 /// The bytes to write before yielding, so that a fast reader of large responses can't monopolize the event loop.
 private let maxWrittenAtOnce = 1 << 20
 
-/// The number of responses to batch into one write, which costs about as much as preparing three responses.
+/// The most responses to batch into one write. A write costs about as much as preparing three responses.
 private let maxUnflushedResponses = 32

@@ -22,6 +22,7 @@ extension ConnectionCodec {
     if case .unbounded = size { stream.deframer.fragmentSize = ResponseSize.fragmentSize }
     streams[id] = stream
     sendHeaders(requestHeaders(head), on: id, endStream: false)
+    // The server starts with the window from our SETTINGS, so grant any excess at once.
     if window > limits.streamWindow { output.writeWindowUpdate(id, increment: window - limits.streamWindow) }
     return id
   }
@@ -41,7 +42,7 @@ extension ConnectionCodec {
     return list
   }
 
-  /// Handles a response's first header block, an informational one before it, or trailers without headers.
+  /// Handles a response's headers, an informational (1xx) response before them, or a trailers-only response.
   mutating func receiveResponse(_ id: UInt32, _ section: FieldSection, endStream: Bool) throws(StreamError) {
     let status = try section.checkResponse()
     guard status >= 200 else {

@@ -88,7 +88,7 @@ extension ConnectionCodec {
     }
     guard let stream = streams[id] else { return try rateLimitNoOpFrame(now: now) }
     end(id, GRPCStatus(reset: HTTP2ErrorCode(rawValue: code)))
-    // A reset after a response isn't rate-limited, because Go's clients end each one-off lease renewal that way.
+    // Exempt a reset after a response from the limit, because Go's clients end each one-off lease renewal that way.
     if !stream.hasSentData { try rateLimitReset(now: now) }
   }
 
@@ -107,7 +107,7 @@ extension ConnectionCodec {
     guard let value = payload.getInteger(at: payload.readerIndex, as: UInt32.self), header.length == 4 else {
       throw HTTP2Error(.frameSizeError, "WINDOW_UPDATE of \(header.length) bytes")
     }
-    let increment = Int(value & 0x7fff_ffff)
+    let increment = Int(value & 0x7fff_ffff)  // The top bit is reserved.
     if id == 0 {  // The connection's window.
       guard increment > 0 else { throw HTTP2Error(.protocolError, "WINDOW_UPDATE by 0") }
       guard let wider = FlowControl.widened(sendWindow, by: increment) else {

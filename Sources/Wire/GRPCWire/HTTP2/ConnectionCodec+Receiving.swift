@@ -56,7 +56,8 @@ extension ConnectionCodec {
     return true
   }
 
-  /// Handles a first frame that isn't SETTINGS. From a server, this means another protocol, such as HTTP/1 or TLS.
+  /// Ends the connection because its first frame isn't valid SETTINGS; never returns true. A server that sends such a
+  /// frame uses another protocol, such as HTTP/1 or TLS.
   private mutating func refuseFirstFrame(_ header: FrameHeader) throws(HTTP2Error) -> Bool {
     guard role == .client else { throw HTTP2Error(.protocolError, "the first frame is not SETTINGS") }
     let firstBytes = inbound
@@ -96,7 +97,7 @@ extension ConnectionCodec {
     }
   }
 
-  /// Ends a stream because of an error by the peer. Too many of these end a server's connection.
+  /// Ends a stream because of an error by the peer. A server ends the connection if this happens too often.
   mutating func failStream(_ id: UInt32, _ error: StreamError, now: UInt64) throws(HTTP2Error) {
     let isKnown = streams[id] != nil
     reset(id, code: error.code)
@@ -172,12 +173,13 @@ extension ConnectionCodec {
     }
     if role == .server {
       guard id % 2 == 1 else { throw HTTP2Error(.protocolError, "a client opened stream \(id)") }
-      if id > lastPeerStream {
+      if id > lastPeerStream {  // A new request.
         lastPeerStream = id
         if let decodingError { return try failStream(id, decodingError, now: now) }
         return try receiveRequest(id, section!, endStream: endStream, now: now)
       }
-      // Late trailers may arrive on a closed stream, but a request must use a new stream ID (RFC 9113, 5.1.1).
+      // Refuse a request (a block with `:method`) on a closed stream, because it must use a new ID (RFC 9113, 5.1.1).
+      // Late trailers are tolerated, as is any block on a stream that we have recently reset.
       if streams[id] == nil, section?.method != nil, !recentlyReset.contains(id) {
         throw HTTP2Error(.protocolError, "a request on stream \(id), after one on stream \(lastPeerStream)")
       }
@@ -200,7 +202,7 @@ extension ConnectionCodec {
   private mutating func receiveTrailers(_ id: UInt32, _ section: FieldSection, endStream: Bool) throws(StreamError) {
     guard endStream else { throw StreamError(.protocolError, "a second header block that doesn't end the stream") }
     try section.checkTrailers()
-    try streams[id]?.countContent(0, isLast: true)
+    try streams[id]?.countContent(0, isLast: true)  // Check that all of `content-length` has arrived.
     switch role {
     case .client: receiveStatus(id, section)
     case .server: receiveRequestEnd(id)
@@ -265,7 +267,7 @@ extension ConnectionCodec {
       failure = error
     }
     stream.deframer.copyRemainder()
-    heldBytes += stream.held - heldBefore
+    heldBytes += stream.held - heldBefore  // Update the connection's total of received but unconsumed bytes.
     if let failure {
       refuseMessage(id, failure, maxSize: maxSize)
       return false

@@ -3,7 +3,7 @@ import NIOCore
 extension ConnectionCodec {
   /// Sends a message as far as flow control permits. `last` ends this side of the stream.
   ///
-  /// - Returns: false if the stream's backlog is long; then wait for `writable` before sending more.
+  /// - Returns: false if the stream's backlog of unsent data is long. Wait for a `writable` event before sending more.
   @discardableResult
   mutating func send(_ message: ByteBuffer, on id: UInt32, last: Bool = false) -> Bool {
     message.withUnsafeReadableBytes { send($0, on: id, last: last) }
@@ -49,7 +49,7 @@ extension ConnectionCodec {
     return mayProduce(id)
   }
 
-  /// Returns false if the stream's backlog is long. An event `writable` follows later.
+  /// Whether the caller may send more. If the backlog is too long, a `writable` event follows once it has shrunk.
   private mutating func mayProduce(_ id: UInt32) -> Bool {
     guard let stream = streams[id], stream.backlog.count > limits.maxBacklog else { return true }
     stream.isProducerWaiting = true
@@ -90,8 +90,8 @@ extension ConnectionCodec {
 
   private static var maxOutput: Int { 262_144 }
 
-  /// Sends a stream's backlog as far as flow control permits, at most `frames` frames, followed by its end if that is
-  /// pending.
+  /// Sends a stream's backlog as far as flow control permits, in at most `frames` frames. If the stream is ending, this
+  /// sends END_STREAM or the trailers once the backlog is empty.
   mutating func sendBacklog(_ id: UInt32, frames: Int = .max) {
     guard let stream = streams[id] else { return }
     var framesLeft = frames
@@ -123,6 +123,7 @@ extension ConnectionCodec {
     sendingEnded(stream)
   }
 
+  /// Queues the stream for a turn in `sendBlocked()`.
   private mutating func markBlocked(_ stream: Stream) {
     guard !stream.isQueued else { return }
     stream.isQueued = true
@@ -146,10 +147,10 @@ extension ConnectionCodec {
   private mutating func sendingEnded(_ stream: Stream) {
     stream.sending = .ended
     guard role == .server else { return }
-    // Reset the stream if the request is incomplete, so that the client stops sending it (RFC 9113, 8.1).
     if case .ended = stream.receiving {
       remove(stream.id)
     } else {
+      // The request is incomplete, so reset the stream to make the client stop sending it (RFC 9113, 8.1).
       reset(stream.id, code: .noError)
     }
   }

@@ -5,7 +5,7 @@ extension ConnectionCodec {
   mutating func receiveRequest(
     _ id: UInt32, _ section: FieldSection, endStream: Bool, now: UInt64
   ) throws(HTTP2Error) {
-    // Ignore streams above the last one in GOAWAY. The client sends these requests again elsewhere.
+    // While the connection drains after a GOAWAY, treat new streams as closed. The client retries them elsewhere.
     guard shutdown == .none || shutdown == .announced else { return try receiveOnClosedStream(id, now: now) }
     guard streams.count < limits.maxConcurrentStreams else {
       reset(id, code: .refusedStream)
@@ -19,7 +19,7 @@ extension ConnectionCodec {
     stream.remainingContentLength = section.contentLength
     do throws(StreamError) {
       try section.checkRequest()
-      try stream.countContent(0, isLast: endStream)
+      try stream.countContent(0, isLast: endStream)  // A request that ends here must not announce any content.
       guard section.listSize <= limits.maxHeaderListSize else {
         throw StreamError(.enhanceYourCalm, "a header list of \(section.listSize) bytes")
       }

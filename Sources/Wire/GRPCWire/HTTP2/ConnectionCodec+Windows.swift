@@ -21,12 +21,12 @@ extension ConnectionCodec {
     let window = stream.receiveWindow
     // Don't grow the window while the consumer is the bottleneck, because that would only use more memory.
     if wanted > window.capacity, window.unconsumed > window.capacity / 2 { return }
-    stream.arrivalRate.bytesPerSecond = nil
+    stream.arrivalRate.bytesPerSecond = nil  // Use each measurement only once.
     stream.receiveWindow.capacity = permittedWindow(min(wanted, Self.maxGrowthFactor * window.capacity), for: stream.id)
   }
 
-  /// Limits a window to half of the budget that the other streams leave. A watch keeps its window while it is idle, so
-  /// no stream may take everything.
+  /// Clamps a window between the default size and half of the budget that the other streams' enlarged windows leave. No
+  /// stream may take the whole budget, because a watch keeps its window even while it is idle.
   func permittedWindow(_ wanted: Int, for id: UInt32) -> Int {
     guard wanted > limits.streamWindow else { return limits.streamWindow }
     var remaining = limits.windowBudget

@@ -38,7 +38,7 @@ struct ConnectionCodec {
   /// The progress of a graceful shutdown.
   enum Shutdown: Equatable {
     case none
-    /// Server: announced by GOAWAY. A PING's response will show that all streams opened before have arrived.
+    /// The server has sent a first GOAWAY and a PING, whose response shows that all streams in flight have arrived.
     case announced
     /// No new streams; open ones continue.
     case draining
@@ -80,7 +80,7 @@ struct ConnectionCodec {
   var heldBytes = 0
   var backlogBytes = 0  // The unsent data of all streams.
   var pingPolicy: PingPolicy?
-  /// Streams that we reset recently. Frames that still arrive for them were sent before the peer knew.
+  /// Streams that we reset recently. Late frames for them are ignored, because the peer hadn't seen the reset yet.
   var recentlyReset = CircularBuffer<UInt32>()
 
   init(role: Role, limits: Limits, identity: Identity = Identity()) {
@@ -205,7 +205,7 @@ struct ConnectionCodec {
     if role == .client { events.append(.streamsAvailable) }
   }
 
-  /// Ends a stream and reports it.
+  /// Removes a stream, and reports its status with an `ended` event.
   mutating func end(_ id: UInt32, _ status: GRPCStatus) {
     remove(id)
     events.append(.ended(id, status))

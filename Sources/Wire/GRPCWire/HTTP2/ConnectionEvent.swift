@@ -1,6 +1,6 @@
 import NIOCore
 
-/// An event that a connection reports to its handler:
+/// An event that a connection reports to its handler. A `UInt32` is a stream ID. A stream's events come in this order:
 ///
 ///     client's stream:  (message)* ended
 ///     server's stream:  request (message)* (requestEnded | ended)     ended only if the peer or an error ends it

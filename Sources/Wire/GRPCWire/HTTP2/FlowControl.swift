@@ -29,7 +29,7 @@ struct ReceiveWindow: Equatable {
     available = capacity
   }
 
-  /// The bytes that may have to be buffered. This exceeds a reduced capacity, because a grant can't be taken back.
+  /// The most bytes that may have to be buffered. This exceeds `capacity` after a reduction, because grants are final.
   var committed: Int { max(capacity, unconsumed + available) }
 
   /// Returns false if the peer exceeds the window.
@@ -38,6 +38,7 @@ struct ReceiveWindow: Equatable {
     return available >= 0
   }
 
+  /// Counts a complete message as unconsumed until `consume` is called for it.
   mutating func hold(_ count: Int) {
     unconsumed += count
   }

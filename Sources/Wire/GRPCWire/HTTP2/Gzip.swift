@@ -25,7 +25,7 @@ package enum Gzip {
         switch error {
         case .truncated: throw .undecodable("unexpected EOF")
         case .corrupt: throw .undecodable("flate: corrupt input")
-        case .tooLong: throw .tooLong(length: max(limit + 1, announcedLength(bytes)))
+        case .tooLong: throw .tooLong(length: max(limit + 1, announcedLength(bytes)))  // The true length is unknown.
         }
       }
       guard let (crc, length) = rest.readMultipleIntegers(endianness: .little, as: (UInt32, UInt32).self) else {
@@ -51,7 +51,7 @@ package enum Gzip {
         bytes.readSlice(length: Int(length)) != nil
       else { return false }
     }
-    for flag in [nameFlag, commentFlag] where flags & flag != 0 {
+    for flag in [nameFlag, commentFlag] where flags & flag != 0 {  // Each of these fields ends with a zero byte.
       guard let end = bytes.readableBytesView.firstIndex(of: 0) else { return false }
       bytes.moveReaderIndex(to: end + 1)
     }

@@ -15,7 +15,8 @@ struct HeaderBlocks {
   init(limits: Limits) {
     decoder = HPACKDecoder(
       allocator: ByteBufferAllocator(), maxDynamicTableSize: Settings().headerTableSize,
-      maxHeaderListSize: limits.maxHeaderListSize * 4)  // Up to this size, a long list fails only its own stream.
+      // A decoder error ends the connection. With this margin, a moderately oversized list fails only its own stream.
+      maxHeaderListSize: limits.maxHeaderListSize * 4)
   }
 
   /// Applies the peer's table size, capped at the RFC's 4 KiB to limit the memory of each connection.
@@ -113,7 +114,7 @@ enum HPACKBlock {
     }
   }
 
-  /// Whether a valid block changes the compression table.
+  /// Whether a block changes the compression table. To be safe, the result is also true if the block can't be parsed.
   static func changesTable(_ block: ByteBuffer) -> Bool {
     var rest = block.readableBytesView
     while let first = rest.first {
@@ -137,7 +138,7 @@ enum HPACKBlock {
     guard let first = bytes.popFirst() else { return nil }
     let mask = UInt8((1 << prefixBits) - 1)
     var value = Int(first & mask)
-    guard first & mask == mask else { return value }
+    guard first & mask == mask else { return value }  // Only a prefix of all ones is followed by more bytes.
     var shift = 0
     while let byte = bytes.popFirst() {
       guard shift < 28 else { return nil }

@@ -14,7 +14,7 @@ struct Inflater {
 
   private var input: ByteBuffer
   private let limit: Int
-  private var bits: UInt64 = 0
+  private var bits: UInt64 = 0  // Holds `bitCount` bits that were taken from `input`, but haven't been read yet.
   private var bitCount = 0
   private var output: [UInt8] = []
 
@@ -49,7 +49,7 @@ struct Inflater {
   /// Returns false after the last block.
   private mutating func readBlock() throws(Failure) -> Bool {
     let isLast = try read(1) == 1
-    switch try read(2) {
+    switch try read(2) {  // The block type: uncompressed, with fixed codes, or with dynamic codes.
     case 0: try readStored()
     case 1: try readCompressed(Self.fixedCodes)
     case 2: try readCompressed(try readCodes())
@@ -61,7 +61,7 @@ struct Inflater {
   private mutating func readStored() throws(Failure) {
     _ = try read(bitCount % 8)  // Skip to the next byte boundary.
     let length = try read(16)
-    guard try read(16) == length ^ 0xffff else { throw .corrupt }
+    guard try read(16) == length ^ 0xffff else { throw .corrupt }  // The length is repeated with its bits inverted.
     guard output.count + length <= limit else { throw .tooLong }
     for _ in 0..<length { output.append(UInt8(try read(8))) }
   }
@@ -69,12 +69,12 @@ struct Inflater {
   private mutating func readCompressed(_ codes: Codes) throws(Failure) {
     while true {
       let symbol = try readSymbol(codes.literals)
-      if symbol < 256 {
+      if symbol < 256 {  // A literal byte.
         guard output.count < limit else { throw .tooLong }
         output.append(UInt8(symbol))
       } else if symbol == 256 {  // The end of the block.
         return
-      } else {
+      } else {  // A repetition of earlier output, given by a length and a distance.
         guard symbol - 257 < Self.lengths.count else { throw .corrupt }
         let (base, extra) = Self.lengths[symbol - 257]
         let length = base + (try read(extra))
@@ -115,7 +115,7 @@ struct Inflater {
     var distances: PrefixCode
   }
 
-  /// Reads the dynamic Huffman codes at the beginning of a block (3.2.7). Symbols 16 to 18 encode runs of lengths.
+  /// Reads the dynamic Huffman codes at the beginning of a block. The bit counts and offsets are from section 3.2.7.
   private mutating func readCodes() throws(Failure) -> Codes {
     let literalCount = try read(5) + 257
     let distanceCount = try read(5) + 1
@@ -128,7 +128,7 @@ struct Inflater {
     while symbolLengths.count < literalCount + distanceCount {
       switch try readSymbol(code) {
       case let length where length < 16: symbolLengths.append(length)
-      case 16:
+      case 16:  // Repeats the previous length. The symbols 17 and 18 give runs of zeros.
         guard let last = symbolLengths.last else { throw .corrupt }
         symbolLengths += [Int](repeating: last, count: try read(2) + 3)
       case 17: symbolLengths += [Int](repeating: 0, count: try read(3) + 3)
@@ -186,7 +186,7 @@ private struct PrefixCode {
     for length in 1...Self.maxLength {
       for (symbol, itsLength) in zip(0..., lengths) where itsLength == length { symbols.append(symbol) }
     }
-    // Only an empty code, or one of a single bit, may be incomplete (3.2.7).
+    // All codes must be assigned, unless there is no symbol, or only one symbol with a one-bit code (3.2.7).
     guard unused == 0 || symbols.count == counts[1] else { throw .corrupt }
   }
 }

@@ -6,21 +6,21 @@ struct Limits {
   var maxConcurrentStreams = 1000
   /// The maximum size of a received message in bytes.
   var maxMessageSize = Int(Int32.max)
-  /// The maximum size of a decoded header list, counted as in RFC 9113 (name, value and 32 for each field). A stream that
-  /// exceeds it is refused. The connection ends if the list is four times as large, or if the encoded block exceeds the
-  /// limit, because the compression state is lost.
+  /// The maximum size of a decoded header list, counted as in RFC 9113 (name, value and 32 for each field). A stream
+  /// that exceeds it is refused. The connection ends if the list is four times as large, or if the encoded block
+  /// exceeds the limit, because the compression state is lost.
   var maxHeaderListSize = 65_536
-  var maxContinuations = 32
-  /// A stream's initial and smallest receive window in bytes. It limits the data in flight, and what a slow consumer can
-  /// accumulate.
+  var maxContinuations = 32  // CONTINUATION frames per header block.
+  /// A stream's initial and smallest receive window in bytes. It limits the data in flight, and what a slow consumer
+  /// can accumulate.
   var streamWindow = 1 << 20
-  /// The bytes that the windows larger than `streamWindow` may have in total (client role).
+  /// The limit for the total size of all stream windows that are larger than `streamWindow` (client role).
   var windowBudget = 32 << 20
   /// The connection's receive window in bytes. It limits only the data in flight, and costs no memory.
   var connectionWindow = 32 << 20
-  /// The maximum size of incomplete or unconsumed messages on all streams. A call that exceeds this is ended (server role).
+  /// The most bytes of incomplete or unconsumed messages on all streams. A server ends a call that exceeds this.
   var maxHeld = 128 << 20
-  /// Bytes waiting for a stream's send window, above which the producer must wait.
+  /// The number of unsent bytes on a stream above which its sender must wait.
   var maxBacklog = 65_536
 
   /// Rate-limits streams that the peer resets before getting a message (CVE-2023-44487). The limit is high, because a

@@ -54,9 +54,10 @@ struct MessageDeframer {
     return Int(length) <= Self.maxCopiedSize ? ByteBuffer(buffer: message) : message
   }
 
+  /// Returns up to `fragmentSize` of the `length` bytes that are left of a message; nil if they haven't arrived yet.
   private mutating func nextFragment(of length: Int) -> ByteBuffer? {
     guard let fragment = bytes.readSlice(length: min(length, fragmentSize)) else { return nil }
-    remaining = length < fragmentSize ? nil : length - fragmentSize
+    remaining = length < fragmentSize ? nil : length - fragmentSize  // If 0 remains, an empty last fragment follows.
     sharesStorage = true
     return fragment
   }

@@ -30,5 +30,5 @@ struct PingPolicy {
   }
 
   private static let maxStrikes = 2
-  private static let idleInterval: UInt64 = 7_200_000_000_000
+  private static let idleInterval: UInt64 = 7_200_000_000_000  // Two hours.
 }

@@ -13,7 +13,7 @@ final class AcceptGate: ChannelInboundHandler {
 
   private let budget = ConnectionBudget.process
   private let kind: ConnectionBudget.PortKind
-  private let whenFull: Listener.FullHandler
+  private let whenFull: Listener.FullHandler  // Reports that new connections have to wait, at most once a minute.
   private var isPaused: Bool
   private var backoff: Scheduled<Void>?
   private var nextReport = NIODeadline.distantPast

@@ -21,8 +21,8 @@ public protocol CallReceiver: AnyObject {
   func ended(_ status: GRPCStatus)
   /// More can be sent, after `ServerCall.isWritable` was false.
   func writable()
-  /// The server is about to stop. Calls without an end of their own, such as watches, must end now, so that their clients
-  /// can reconnect to another server. Other calls have time to finish.
+  /// The server is about to stop. Calls without an end of their own, such as watches, must end now, so that their
+  /// clients can reconnect to another server. Other calls have time to finish.
   func serverWillStop()
 }
 

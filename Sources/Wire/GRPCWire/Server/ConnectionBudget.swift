@@ -8,7 +8,7 @@ import Synchronization
 /// The reserve is for the write-ahead log, checkpoints, certificates and outgoing connections to peers. Dispatch needs
 /// it too: on Linux, its thread pool monitor opens files in /proc, and crashes the process if that fails.
 public final class ConnectionBudget: Sendable {
-  /// Each kind of port has a guaranteed share, so that idle clients lock out neither peers nor health checks.
+  /// What a port serves. Each kind has a guaranteed share, so that idle clients can't lock out peers or health checks.
   public enum PortKind: Sendable, CaseIterable {
     case client, peer, metrics
   }
@@ -34,10 +34,10 @@ public final class ConnectionBudget: Sendable {
   /// The most event loops to start. Each uses up to three descriptors, so one per core could exhaust a low limit.
   public var maxEventLoops: Int { max(1, limit / 64) }
 
-  /// The number of connections that a listener accepts in one step, and by which it can exceed the budget.
+  /// The number of connections that a listener accepts between checks of the budget, so it can overshoot by as many.
   var acceptBatchSize: UInt { limit >= 4096 ? 4 : 1 }
 
-  /// The reserved descriptors. They cover requests to two peers: the leader and, after an election, its predecessor.
+  /// A base amount, plus descriptors for requests to two peers: the leader and, after an election, the previous leader.
   private var reserve: Int { min(64, limit / 4) + 2 * maxRequestsPerPeer }
 
   private func guaranteedShare(of kind: PortKind) -> Int {
@@ -56,7 +56,7 @@ public final class ConnectionBudget: Sendable {
   func hasRoom(for kind: PortKind, waiter: ObjectIdentifier, retry: @escaping @Sendable () -> Void) -> Bool {
     state.withLock { state in
       if state.connections[kind, default: 0] < guaranteedShare(of: kind) { return true }
-      var committed = state.otherDescriptors + reserve
+      var committed = state.otherDescriptors + reserve  // The descriptors that are in use or set aside.
       for kind in PortKind.allCases { committed += max(state.connections[kind, default: 0], guaranteedShare(of: kind)) }
       if committed < limit { return true }
       state.waiters[waiter] = retry

@@ -1,14 +1,15 @@
 import NIOCore
 import NIOHTTP1
 
-/// Handles HTTP/1.1 requests, one at a time. Passes on each request with its complete content, or its content in parts:
+/// Passes HTTP/1.1 requests to the router, one at a time. A request's content is either collected first (`receiving`),
+/// or passed on in parts as it arrives (`streaming`):
 ///
 ///     idle -> receiving -> answering -> idle
 ///          -> streaming -> answering -> idle
 ///                       -> discarding -> idle        answered before all content had arrived
 ///
-/// A response ends before the socket has accepted all of it. The state changes at once, but the idle timer and closing
-/// wait for the last byte.
+/// The router may end a response before the socket has accepted all of it. The state then changes at once, but starting
+/// the idle timer and closing the connection wait for the last byte.
 final class HTTP1Handler: ChannelDuplexHandler {
   typealias InboundIn = HTTPServerRequestPart
   typealias OutboundIn = HTTPServerResponsePart
@@ -34,11 +35,11 @@ final class HTTP1Handler: ChannelDuplexHandler {
   private var context: ChannelHandlerContext?
   private var isContentPaused = false
   private var isReadDeferred = false
-  /// Responses that have ended, and whose last byte the socket hasn't accepted yet.
+  /// The number of responses that have ended, but whose last byte the socket hasn't accepted yet.
   private var unwrittenResponses = 0
   private var isEndDeferred = false  // Whether `writeEnd` is waiting for the channel to become writable.
   private var isWritingEnd = false
-  /// Whether a client that closes its output may still read a pending response. If false, closing disconnects it.
+  /// Whether the connection stays open after the client closes its output, so that it can read a pending response.
   private var allowsHalfClosure = false {
     didSet {
       guard allowsHalfClosure != oldValue else { return }
@@ -165,8 +166,8 @@ final class HTTP1Handler: ChannelDuplexHandler {
     allowsHalfClosure = unwrittenResponses > 0
   }
 
-  /// Writes the end of a response, during which NIO delivers the next pipelined request. The write is postponed if the
-  /// channel is full or this call is nested, so that a long pipeline can't exhaust the memory or the stack.
+  /// Writes the end of a response. NIO delivers the next pipelined request during that write, so this can be reentered.
+  /// The write is postponed then, or if the channel is full, so that a long pipeline can't exhaust the stack or memory.
   private func writeEnd() {
     guard let context else { return }
     isEndDeferred = !context.channel.isWritable
@@ -234,7 +235,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
     }
   }
 
-  /// Whether the client hasn't completed its first request, or is sending one.
+  /// Whether the client is in the middle of sending a request, or has yet to make its first one.
   private var isAwaitingRequest: Bool {
     if case .receiving = state { true } else { !hasReceivedRequest }
   }
@@ -264,7 +265,7 @@ final class HTTP1Handler: ChannelDuplexHandler {
   }
 
   /// Disconnects a client that reads none of a finished response for a whole idle timeout. NIO doesn't report partial
-  /// writes, so this polls.
+  /// writes, so this polls the number of buffered bytes. `unwrittenBytes` is that number at the previous poll.
   private func closeWhenStalled(unwrittenBytes: Int? = nil, since lastProgress: NIODeadline = .now()) {
     let timeout = service.limits.idleTimeout
     setTimer(timeout / Self.progressChecksPerTimeout) { [self] in

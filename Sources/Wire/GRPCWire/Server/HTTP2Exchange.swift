@@ -40,12 +40,12 @@ final class HTTP2Exchange: HTTPTransport {
     if handler.isShuttingDown { exchange.serverWillStop() }
   }
 
-  /// The stream has ended.
-  func close() {
+  func close() {  // Called when the stream has ended.
     releaseBody()
     exchange?.close()
   }
 
+  /// Drops the buffered content, and subtracts it from the connection's total in `handler.bodyBytes`.
   private func releaseBody() {
     handler.bodyBytes -= incoming?.request.body.readableBytes ?? 0
     incoming = nil

@@ -73,7 +73,7 @@ public final class HTTPExchange {
   /// Aborts the response in a way that lets the client see that it is incomplete.
   public func abort() { detach()?.abort() }
 
-  /// The client has disconnected.
+  /// Called when the client has disconnected.
   func close() {
     guard detach() != nil else { return }
     let callback = onClosed

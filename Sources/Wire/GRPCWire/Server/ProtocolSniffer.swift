@@ -16,7 +16,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
   private var received = ByteBuffer()
   private var peer: Peer
   private var timer: Scheduled<Void>?
-  private var isHandshakeComplete = false
+  private var isHandshakeComplete = false  // Whether the TLS handshake is done, and the client has been admitted.
   private var hasFailed = false
 
   /// - Parameter optionalTLS: for clients that start a TLS handshake; nil if the port has no TLS, or always uses it.

@@ -7,7 +7,7 @@ public final class ServerCall {
   public let path: String
   /// Header fields except those of HTTP and gRPC, with lowercase names.
   public let metadata: [(String, String)]
-  /// The client's deadline. The call ends by itself then.
+  /// The client's deadline, at which the call ends automatically.
   public let deadline: NIODeadline?
   public let peer: Peer
   public let eventLoop: any EventLoop
@@ -106,7 +106,7 @@ extension ServerCall {
   /// Opens the call at a router. Returns false if the method doesn't exist.
   public func open(_ router: any CallRouter) -> Bool {
     guard let receiver = router.open(self) else { return false }
-    if !hasEnded { self.receiver = receiver }
+    if !hasEnded { self.receiver = receiver }  // The router may have finished the call already.
     return true
   }
 
@@ -144,7 +144,7 @@ extension ServerCall {
     isDelivering = false
   }
 
-  /// The client disconnected, cancelled the call, or can't receive the response.
+  /// Called when the client has disconnected, has cancelled the call, or can't receive the response.
   public func ended(_ status: GRPCStatus) {
     detach(status)?.ended(status)
   }

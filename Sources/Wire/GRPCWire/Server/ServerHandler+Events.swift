@@ -8,12 +8,13 @@ extension ServerHandler {
     } while resumePostponed()
   }
 
-  /// Postpones the events of new calls while a client has too many unsent responses, to limit memory use.
-  /// The client's frames are still read, because sending those responses needs its WINDOW_UPDATEs.
+  /// Handles an event, but postpones those of new calls while too much response data is unsent, to limit memory use.
+  /// The client's frames are still read, because sending that data needs the client's WINDOW_UPDATEs.
   private func handleOrPostpone(_ event: ConnectionEvent) {
     switch event {
     case .request(let stream, _), .httpRequest(let stream, _):
-      guard !postponed.isEmpty || codec.backlogBytes > Self.maxUnsent else { return handle(event) }
+      // A new request must not overtake postponed events.
+      if postponed.isEmpty, codec.backlogBytes <= Self.maxUnsent { return handle(event) }
       postponedStreams.insert(stream)
     case .body(let stream, let bytes):
       guard postponedStreams.contains(stream) else { return handle(event) }
@@ -55,7 +56,7 @@ extension ServerHandler {
       if let call = calls[stream] {
         call.received(message)
       } else {
-        codec.consume(stream, messageSize: message.readableBytes)
+        codec.consume(stream, messageSize: message.readableBytes)  // The call has ended, so discard the message.
       }
     case .httpRequest(let stream, let head):
       let exchange = HTTP2Exchange(stream: stream, handler: self)

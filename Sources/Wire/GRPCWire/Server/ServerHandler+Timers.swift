@@ -18,8 +18,8 @@ extension ServerHandler {
     }
   }
 
-  /// Sends a PING to a client that was silent for a long time, and closes the connection if there is no response in
-  /// time. Any received data counts as a response. The response to the PING starts the timer again.
+  /// Starts the timer that sends a PING once the client has been silent for the keep-alive interval. If no data of any
+  /// kind then arrives in time, the connection is closed. Otherwise the timer starts again.
   func startKeepAliveTimer() {
     let interval = TimeAmount(service.limits.keepAliveInterval)
     let bound = NIOLoopBound(self, eventLoop: loop)

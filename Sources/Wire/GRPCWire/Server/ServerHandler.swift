@@ -21,7 +21,7 @@ final class ServerHandler: CodecHandler {
   /// The time of the last received data, for keep-alive.
   var lastRead = NIODeadline.now()
 
-  /// Events of new calls that were postponed because too much is unsent, and their streams.
+  /// The events of new calls, postponed while too much response data is unsent, and the IDs of those calls' streams.
   var postponed = CircularBuffer<ConnectionEvent>()
   var postponedStreams: Set<UInt32> = []
 

@@ -37,7 +37,7 @@ public struct TLSSide: Sendable {
   }
 }
 
-/// Runs the custom verification. It follows the TLS handler, and replaces BoringSSL's error with the specific reason.
+/// Runs the custom verification. Placed after the TLS handler, it replaces BoringSSL's error with the specific reason.
 private final class VerificationHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
@@ -57,10 +57,10 @@ private final class VerificationHandler: ChannelInboundHandler {
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    // Enforce a refusal here, because the handshake completes despite it if the TLS context requires no verification.
     guard let refusal, case TLSUserEvent.handshakeCompleted = event else {
       return context.fireUserInboundEventTriggered(event)
     }
+    // The handshake has completed despite a refusal, as happens if the TLS context requires no verification.
     context.fireErrorCaught(refusal)
     context.close(promise: nil)
   }

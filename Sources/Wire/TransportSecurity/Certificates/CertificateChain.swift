@@ -1,6 +1,6 @@
 import Essentials
 
-/// A certificate and the CAs that it depends on, whether they are valid or not. It expires with the earliest of them.
+/// A certificate and the CAs that it depends on, whether valid or not. The chain expires when any of them does.
 ///
 /// This is for a diagnosis. Only ``CertificateVerifier`` decides whether a chain is accepted.
 public struct CertificateChain: Sendable {
@@ -34,7 +34,7 @@ public struct CertificateChain: Sendable {
     }
   }
 
-  /// The issuer that expires last. During a renewal a CA has two certificates, and that one keeps the chain valid.
+  /// The issuer that expires last. During a renewal a CA has two certificates, and the later one keeps the chain valid.
   private static func issuer(of certificate: ParsedCertificate, among all: [ParsedCertificate]) -> ParsedCertificate? {
     let issuers = all.filter {
       $0.subjectName.encoded == certificate.issuerName.encoded && certificate.isSigned(by: $0)

@@ -43,7 +43,7 @@ struct CertificateExtensions: Sendable {
         defect = "has an invalid extension"
         return
       }
-      let isCritical = parts.count > 2 && parts[1].bytes != [0]
+      let isCritical = parts.count > 2 && parts[1].bytes != [0]  // The optional BOOLEAN is present and isn't FALSE.
       do {
         let isUnderstood = try read(Certificate.Extension(oid: oid, critical: isCritical, value: value.bytes))
         if isCritical, !isUnderstood { unknownCriticalOID = oid }
@@ -74,7 +74,7 @@ struct CertificateExtensions: Sendable {
     case .X509ExtensionID.subjectAlternativeName:
       alternativeNames = try SubjectAlternativeNames(item).filter(\.isUnderstood)
       try require(alternativeNames.allSatisfy(\.isValidName))
-      return !alternativeNames.isEmpty
+      return !alternativeNames.isEmpty  // Go understands this extension only if it knows the kind of some name in it.
     case .X509ExtensionID.nameConstraints:
       let constraints = try NameConstraints(item)
       let subtrees = constraints.permittedSubtrees + constraints.excludedSubtrees

@@ -37,7 +37,7 @@ struct CertificateKey: Sendable {
       return bits.first == uncompressedPointMarker ? nil : "has a compressed elliptic curve key"
     }
     guard let rsaBits else { return nil }
-    if parameters?.identifier != .null { return "has an invalid RSA key" }
+    if parameters?.identifier != .null { return "has an invalid RSA key" }  // RSA's parameters must be an ASN.1 NULL.
     return rsaBits > Self.rsaSizes.upperBound ? "has an RSA key of more than \(Self.rsaSizes.upperBound) bits" : nil
   }
 

@@ -41,7 +41,7 @@ struct CertificateName: Sendable {
     case .printableString: return ascii { $0.isLetter || $0.isNumber || " '()+,-./:=?*&".contains($0) }
     case .ia5String: return ascii { _ in true }
     case .numericString: return ascii { $0.isNumber || $0 == " " }
-    // Read as Latin-1.
+    // Read as Latin-1, in which each byte is the code point of its character.
     case .teletexString: return String(decoding: bytes.map(UInt16.init), as: UTF16.self)
     case .bmpString where bytes.count.isMultiple(of: 2):
       var units = stride(from: 0, to: bytes.count, by: 2).map { UInt16(bytes[$0]) << 8 | UInt16(bytes[$0 + 1]) }

@@ -15,7 +15,7 @@ struct CertificatePolicies: Sendable {
     static let inhibitAnyPolicy: ASN1ObjectIdentifier = [2, 5, 29, 54]
   }
 
-  /// The numbers of further certificates after which each rule applies.
+  /// For each of three restrictions, how many more certificates may follow in the chain before it takes effect.
   private struct Countdowns {
     var untilPolicyIsRequired = Int.max
     var untilMappingEnds = Int.max
@@ -33,8 +33,8 @@ struct CertificatePolicies: Sendable {
   /// The RFC's `anyPolicy`.
   private static let wildcard: Policy = [0x55, 0x1d, 0x20, 0]
 
-  private var listed: Set<Policy> = []
-  /// For a policy of this CA, the equivalent ones of the certificates that it signs.
+  private var listed: Set<Policy> = []  // The policies that this certificate asserts.
+  /// Maps a policy of this CA to the policies that count as equivalent in the certificates that the CA signs.
   private var mappings: [Policy: Set<Policy>] = [:]
   private var countdowns = Countdowns()
 
@@ -70,7 +70,7 @@ struct CertificatePolicies: Sendable {
     return node.bytes
   }
 
-  /// A missing or negative number sets no limit.
+  /// Reads a number of certificates. If it is missing or negative, there is no limit, and the result is `Int.max`.
   private static func countdown(in node: ASN1Node?) throws -> Int {
     guard let node else { return .max }
     let number = try Int(derEncoded: node, withIdentifier: node.identifier)
@@ -79,11 +79,12 @@ struct CertificatePolicies: Sendable {
 
   // MARK: Checking a chain
 
-  /// - Parameter chain: from a leaf to a trusted certificate, whose own policies don't count.
+  /// Whether a chain satisfies its policy constraints. The intermediate CAs are visited from the trusted end downwards.
+  /// - Parameter chain: from a leaf to a trusted certificate. The trusted certificate's own policies don't count.
   static func areMet(in chain: [ParsedCertificate]) -> Bool {
     guard chain.count > 1 else { return true }
     var countdowns = Countdowns()
-    // The policies that all certificates so far have in common, under the names that the next one must use.
+    // The policies that all certificates so far have in common, mapped to the OIDs that the next certificate must use.
     var common: Set = [wildcard]
     for authority in chain.dropFirst().dropLast().reversed() {
       let policies = authority.extensions.policies
@@ -97,7 +98,7 @@ struct CertificatePolicies: Sendable {
       countdowns.advance(past: authority)
     }
     let leaf = chain[0].extensions.policies
-    // Compare with 1, because the leaf itself takes the last step of the countdown.
+    // A policy is required if the CAs' countdown reaches 0 after counting the leaf, or if the leaf itself demands one.
     let isPolicyRequired = countdowns.untilPolicyIsRequired <= 1 || leaf.countdowns.untilPolicyIsRequired == 0
     guard isPolicyRequired else { return true }
     return !leaf.shared(with: common, allowsWildcard: countdowns.untilWildcardEnds > 0).isEmpty

@@ -77,7 +77,7 @@ struct CertificateSignature: Sendable {
     return .common(algorithm)
   }
 
-  /// The hash in RSA-PSS parameters. As in Go, nil unless the mask uses the same hash and the salt has its length.
+  /// The hash in RSA-PSS parameters. As in Go, nil unless the mask uses that hash and the salt is as long as a digest.
   ///
   ///     { [0] { hash }, [1] { MGF1, { hash } }, [2] length of the salt, [3] trailer field? }
   private static func pssHash(_ parameters: ASN1Node) -> (any HashFunction.Type)? {

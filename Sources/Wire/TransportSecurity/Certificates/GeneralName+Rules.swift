@@ -2,7 +2,7 @@ import GRPCWire
 import SwiftASN1
 import X509
 
-/// Go's rules for SANs, and for the constraints that a CA puts on them.
+/// Go's rules for subject alternative names (SANs), and for the constraints that a CA puts on them.
 extension GeneralName {
   /// Whether this is one of the four kinds of name that Go parses. It ignores the others.
   var isUnderstood: Bool {
@@ -17,6 +17,7 @@ extension GeneralName {
     switch self {
     case .ipAddress(let address): [4, 16].contains(address.bytes.count)
     case .uniformResourceIdentifier(let uri):
+      // `printable` changes only a text that has control characters.
       uri.printable == uri && Self.hasValidScheme(uri) && Self.isDomain(Self.host(of: uri))
     default: true
     }
@@ -33,7 +34,7 @@ extension GeneralName {
       return isDomainOrSuffix(domain) && NetworkAddress.bytes(ofIP: domain) == nil
     case .rfc822Name(let text): return text.contains("@") ? Self.mailbox(text) != nil : isDomainOrSuffix(text)
     case .ipAddress(let range):
-      // An address, and a mask of ones followed by zeros.
+      // The first half is an IPv4 or IPv6 address. The second half is its mask, which must be ones followed by zeros.
       let maskAfterFullBytes = range.bytes.suffix(range.bytes.count / 2).drop { $0 == 0xff }
       let partialByte = maskAfterFullBytes.first ?? 0
       let hasOnlyLeadingOnes = partialByte.nonzeroBitCount + partialByte.trailingZeroBitCount == 8
@@ -55,7 +56,8 @@ extension GeneralName {
     }
   }
 
-  /// Whether a CA with these constraints may sign for this name. A kind of name without constraints is allowed.
+  /// Whether a CA with these constraints may sign for this name. The name must overlap no excluded subtree. If there
+  /// are permitted subtrees for its kind of name, it must also lie within one of them.
   func isAllowed(by constraints: NameConstraints) -> Bool {
     guard canBeConstrained else { return false }
     let matchesOfSameKind = constraints.permittedSubtrees.compactMap { isWithin($0, orOverlaps: false) }

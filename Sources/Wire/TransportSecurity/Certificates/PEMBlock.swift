@@ -9,7 +9,7 @@ struct PEMBlock {
   let contents: [UInt8]?
   private let precedingText: ArraySlice<UInt8>
 
-  /// The number of its first line.
+  /// The line number at which the block begins.
   var line: Int { precedingText.count { $0 == Self.newline } + 1 }
 
   private static let newline = UInt8(ascii: "\n")

@@ -55,6 +55,7 @@ struct RevocationList: Sendable {
     let rest = fields.dropFirst(2)
     let hasAlgorithmAndIssuer = fields.prefix(2).allSatisfy { $0.identifier == .sequence }
     guard hasAlgorithmAndIssuer, let thisUpdate = rest.first, isTime(thisUpdate) else { return nil }
+    // The revoked certificates come after the times. An empty list omits that field.
     guard let revoked = rest.drop(while: isTime).first, revoked.identifier == .sequence else { return [] }
     var serials: [[UInt8]] = []
     for entry in revoked.children {

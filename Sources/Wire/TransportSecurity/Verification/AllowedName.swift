@@ -6,7 +6,7 @@ import X509
 /// in the certificate may have `*` as its first label. As in Go, the common name doesn't count.
 struct AllowedName: Sendable {
   let text: String
-  private let address: ArraySlice<UInt8>?
+  private let address: ArraySlice<UInt8>?  // The bytes of the IP address; nil for a host name.
 
   init(_ text: String) {
     self.text = text

@@ -13,7 +13,7 @@ public struct CertificateVerifier: Sendable {
   var revocationListError: EtcdError?
   /// The host that was dialled, as the user gave it; never the address that it resolved to.
   public var host: String?
-  /// What else to do about a certificate for another host, besides replacing it.
+  /// The remedy to suggest, besides replacing the certificate, if the certificate isn't valid for ``host``.
   public var remedyForHost = "change the URL to use a host name that the certificate lists"
   /// The certificate must contain one of the host names, and have one of the common names. Empty lists allow all.
   var allowedHostnames = AllowList()
@@ -21,7 +21,7 @@ public struct CertificateVerifier: Sendable {
 
   struct AllowList {
     var names: [String] = []
-    var flag = ""
+    var flag = ""  // The flag that sets the names, for error messages.
 
     fileprivate var text: String { names.map { "'\($0)'" }.joined(separator: " or ") }
     fileprivate var remedy: String {

@@ -8,7 +8,7 @@ struct ChainSearch {
   private let rules: ChainRules
   /// Bounds the search, as in Go. A few dozen certificates that name each other would give too many chains to try.
   private var stepsLeft = 100
-  /// The most informative failure so far. A broken rule takes precedence over a wrong signature.
+  /// The failure to report: the first broken rule, or else the last wrong signature (marked by `isUntrusted`).
   private var problem: ChainProblem?
   /// The certificate to name in an "unknown issuer" error: the last one visited that isn't self-issued.
   private var deadEnd: ParsedCertificate?

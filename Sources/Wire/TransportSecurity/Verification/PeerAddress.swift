@@ -23,6 +23,7 @@ struct PeerAddress: Sendable {
     name = AllowedName(text)
   }
 
+  /// The future fails unless the certificate is valid for this address. `owner` is for messages, such as `the peer`.
   func check(_ certificate: ParsedCertificate, of owner: String, on loop: any EventLoop) -> EventLoopFuture<Void> {
     if certificate.hosts.isEmpty || name.isIn(certificate) { return loop.makeSucceededVoidFuture() }
     let refusal = ChainProblem(

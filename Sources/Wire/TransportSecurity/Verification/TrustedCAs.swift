@@ -7,7 +7,7 @@ import Platform
 public struct TrustedCAs: Sendable {
   private let forServers: CertificatePool
   private let forClients: CertificatePool
-  /// The flag that names their file.
+  /// The command-line flag that names the CA file, for error messages.
   let flag: String
   /// The certificates in the CA file; empty if the system's CAs are used.
   public let given: [ParsedCertificate]

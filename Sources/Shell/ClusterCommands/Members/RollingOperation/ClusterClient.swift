@@ -26,12 +26,13 @@ struct ClusterClient: Sendable {
     let balancers = await responding.filterConcurrently {
       await remote.isLoadBalancer(at: $0, memberCount: cluster.members.count)
     }
+    // Collect the advertised URLs that responded, and those of the members that were reached through a load balancer.
     var advertised = cluster.reached.filter { !$0.isGiven }.map(\.endpoint)
     for probe in cluster.reached where balancers.contains(probe.endpoint) {
       advertised += probe.member?.clientUrls ?? []
     }
     let discovered = await advertised.filterConcurrently { url in
-      guard await remote.trusts(url) else { return false }
+      guard await remote.trusts(url) else { return false }  // Only a verified member may receive credentials.
       if balancers.isEmpty { return true }
       return await !remote.isLoadBalancer(at: url, memberCount: cluster.members.count)
     }

@@ -3,7 +3,7 @@ import EtcdAPI
 import GoText
 import Keyspace
 
-/// Everything that a member's configuration needs for joining, even on a newly installed machine.
+/// The etcd settings that a member needs to join its cluster, even on a newly installed machine.
 ///
 /// Only the peer URL is known. The other URLs are derived from those of an existing member, by replacing the host.
 struct JoinSettings {
@@ -25,9 +25,10 @@ struct JoinSettings {
       settings.removeAll { !$0.flag.hasPrefix("initial-cluster") }
       return
     }
-    // Members that share a machine use different ports, so their URLs cannot be derived from another member's.
+    // Derive the URLs from those of a serving member, but only if the new member has a non-loopback peer URL and a host
+    // of its own. Members that share a machine use different ports.
     guard let peer = cluster.serving.first?.member, cluster.members.count(where: { $0.host == new.host }) == 1,
-      !new.peerUrls.allSatisfy(ClusterIdentity.isLocal)
+      new.peerUrls.contains(where: { !ClusterIdentity.isLocal($0) })
     else { return }
     addURLs(of: new, like: peer.clientUrls, memberHosts: cluster.members.map(\.host))
   }
@@ -41,7 +42,8 @@ struct JoinSettings {
     addURLs(of: new, like: clientURLs, memberHosts: (oldMembers + [new]).map(\.host))
   }
 
-  /// Adds the three URL settings. Each is the installation's value, or else a fallback, with the new member's host.
+  /// Adds the listen URLs and the advertised client URLs. Each setting starts from the installation's value, or else
+  /// from the new member's peer URLs or another member's `clientURLs`. Hosts other than loopback are then replaced.
   private mutating func addURLs(of new: Member, like clientURLs: [String], memberHosts: [String]) {
     let remote = clientURLs.filter { !ClusterIdentity.isLocal($0) }
     let loopback = remote.compactMap { try? EtcdURL($0).text(withHost: "127.0.0.1") }
@@ -49,7 +51,8 @@ struct JoinSettings {
       "listen-peer-urls": new.peerUrls, "listen-client-urls": clientURLs + loopback,
       "advertise-client-urls": clientURLs,
     ]
-    // A listen URL needs an IP address. For a host name, print a placeholder, because 0.0.0.0 could expose etcd.
+    // A member's host is replaced by the new host, and any other host by a placeholder. A listen URL needs an IP
+    // address, so it also gets the placeholder if the new host is a name. Using 0.0.0.0 instead could expose etcd.
     let isIPAddress = new.host.contains(":") || new.host.allSatisfy { $0.isNumber || $0 == "." }
     for (flag, fallback) in fallbacks {
       let configured = try? EtcdURL.list(installation?.settings[flag] ?? "")
@@ -66,7 +69,7 @@ struct JoinSettings {
   var lacksURLSetting: Bool {
     urls.contains { flag, value in
       installation?.settings[flag] == nil
-        && !value.split(separator: ",").allSatisfy { ClusterIdentity.isLocal(String($0)) }
+        && value.split(separator: ",").contains { !ClusterIdentity.isLocal(String($0)) }
     }
   }
 
@@ -76,13 +79,11 @@ struct JoinSettings {
     return ManualStep(text: text, lines: lines, remarks: remarks, commands: commands)
   }
 
-  /// Where the user has to put the settings.
   var location: String { installation?.settingsFile?.path ?? "etcd's environment or flags" }
 
   /// The settings as they are written in the file.
   var lines: [String] { (settings + urls).filter { !isSetOutsideFile($0) }.map(line) }
 
-  /// Advice to print below the settings.
   var remarks: [String] {
     var remarks: [String] = []
     if installation?.settingsFile?.syntax == .flags {
@@ -101,6 +102,7 @@ struct JoinSettings {
     return remarks
   }
 
+  /// True if the setting is already a flag while the file has variables, or the reverse. etcd rejects having both.
   private func isSetOutsideFile(_ setting: Setting) -> Bool {
     installation?.settingsInOtherSyntax.contains(setting.flag) == true
   }

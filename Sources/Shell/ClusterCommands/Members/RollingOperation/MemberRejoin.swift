@@ -5,10 +5,10 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 
-/// The part of a replacement that happens on the member's machine.
+/// The part of `member replace` that happens on the member's machine.
 ///
-/// The settings change before the data moves, so the member can never start as a new cluster. No step stops etcd,
-/// because on the wrong machine that would lose quorum, and a removed member exits automatically.
+/// The settings are changed before the data is moved, so the member can never start as a new cluster. No step stops
+/// etcd: a removed member exits by itself, and stopping etcd on the wrong machine would lose quorum.
 struct MemberRejoin {
   static let movesOldData = Flag.text(
     MemberData.flagName, "only move the removed member's data aside, in this machine's data directory or in DIR"
@@ -46,7 +46,7 @@ struct MemberRejoin {
     try data.checkIsControllable(advice: \.membersAdvice)
     let cluster = await invocation.examiner.observe(.readOnly)
     try Task.checkCancellation()
-    // Require a serving member, because without quorum the member list may be out of date.
+    // Require a serving member and a member list that doesn't come from a proxy. Without quorum, the list may be stale.
     guard !cluster.serving.isEmpty, !cluster.members.isEmpty, !cluster.isBehindProxy else {
       throw data.refusal(
         "no member with quorum could confirm that \(name) has been removed: \(Diagnosis(cluster).findings.first?.text ?? "")",
@@ -85,7 +85,8 @@ struct MemberRejoin {
     return data
   }
 
-  /// The member that is waiting to start in this directory. Throws unless the old data is the named member's.
+  /// Returns the unstarted member that is to use this directory. Throws if there is none, if the old data's owner is
+  /// still in the cluster, or if the directory belongs to a member with another name.
   private func newMember(for data: MemberData, in cluster: Observation) throws(ShellError) -> Member {
     let wrongMachineRemedy = "run this command on the machine of \(name), with its own data directory"
     let header = data.header
@@ -107,7 +108,8 @@ struct MemberRejoin {
       throw data.refusal("it is the data directory of \(ownerName), not of \(name)", remedy: wrongMachineRemedy)
     }
     let urls = data.installation?.peerURLs ?? owner?.peerUrls ?? []
-    // A member that has learned of its removal no longer stores its own URL, so a matching cluster ID is enough.
+    // Find the unstarted member by the directory's peer URLs. Accept any URL if the data is from this cluster, because
+    // a removed member no longer stores its own URL, or if there are neither URLs nor data to compare.
     let fitsAnyURL = header?.clusterID == cluster.clusterID || (urls.isEmpty && !data.exists)
     let unstarted = cluster.members.filter(\.name.isEmpty)
     guard let new = unstarted.first(where: { fitsAnyURL || $0.peerUrls.contains(where: urls.contains) }) else {

@@ -34,7 +34,8 @@ extension Command {
   ) { try await MemberReplacement.replace(for: $0) }
 }
 
-/// Carries out a ``Replacement`` on a ``RollingOperation``, for `member replace` and `member add --wait`.
+/// Performs `member replace` and `member add --wait`. In the ``Replacement`` that describes the change, `old` is the
+/// member to remove, and `new` is nil unless an earlier run has already added the new member.
 struct MemberReplacement {
   /// How long to retry a membership change. etcd rejects changes until all members have been connected for 5 seconds.
   private static let membershipChangeTimeout = Duration.seconds(30)
@@ -130,7 +131,7 @@ struct MemberReplacement {
     guard replacement.needsStarting else { return preflight }
     let cluster = await invocation.examiner(through: invocation.etcd).comparingData(in: preflight)
     try Task.checkCancellation()
-    // A learner that was already added gets the data whether or not etch waits for it, so refusing would not help.
+    // Refuse only before the addition. A learner that was already added gets the data whether or not etch waits for it.
     guard replacement.new == nil, let hazard = Diagnosis(cluster).hazard(before: .add(replacing: replacement.old))
     else { return cluster }
     throw ShellError(
@@ -200,7 +201,7 @@ struct MemberReplacement {
     operation.resumePoint = RollingOperation.ResumePoint(command: originalCommand)
     if let old = replacement.old, replacement.removesFirst { try await prepare(for: .remove(old), on: operation) }
     if replacement.new == nil { try await prepare(for: .add(replacing: replacement.old), on: operation) }
-    // Don't stop between the removal and the addition, when the cluster has no record of the member's name or URL.
+    // Defer Ctrl-C between the removal and the addition, when the cluster has no record of the member's name or URL.
     return try await withoutInterruption { interruption in
       if let old = replacement.old, replacement.removesFirst {
         try await remove(old, on: operation, interruptedBy: interruption)
@@ -223,13 +224,15 @@ struct MemberReplacement {
     if let old = replacement.old, replacement.removesFirst { changes.append("removed the old \(old.title)") }
     if replacement.new == nil { changes.append("added the new \(name) as a learner") }
     let isRemovalPending = replacement.old != nil && !replacement.removesFirst
-    // Prefer to resume with `member add`. If the member is already promoted, `member replace` would replace it again.
+    // Resume with `member add` unless the old member still has to be removed. If the new member is already promoted,
+    // `member replace` would replace it again.
     return RollingOperation.ResumePoint(
       done: changes.isEmpty ? nil : changes.joined(separator: " and "),
       command: isRemovalPending ? originalCommand : replacement.additionCommand)
   }
 
-  /// Waits until the step is safe. Obstacles to the removal count only once it is the next membership change.
+  /// Waits until the step is safe. Obstacles to removing the old member count only if that removal is the next
+  /// membership change: either it comes first, or the new member is already a voter.
   private func prepare(for step: RollingStep, on operation: RollingOperation) async throws {
     if let old = step.member { operation.stopRequiring(old) }
     try await operation.prepare(for: step) { cluster in
@@ -273,7 +276,7 @@ struct MemberReplacement {
     return new
   }
 
-  /// Retries a membership change until the member list shows it. An error doesn't prove that it was not applied.
+  /// Retries a membership change until the member list shows it, because a failed call may still have been applied.
   @discardableResult
   private func changeMembership(
     on operation: RollingOperation, avoiding member: UInt64? = nil, interruptedBy interruption: Latch?,
@@ -281,6 +284,7 @@ struct MemberReplacement {
     by call: (String) async throws -> Void
   ) async throws -> Observation {
     var isAccepted = false
+    // The closure runs for each new observation, and returns the reason to keep waiting, or nil when it is done.
     return try await operation.wait(atMost: Self.membershipChangeTimeout) { cluster in
       guard let endpoint = cluster.endpointForChange(avoiding: member) else {
         return cluster.unavailableVotersText() ?? "no member is responding"
@@ -323,7 +327,7 @@ struct MemberReplacement {
 
   private func showStartSettings(of new: Member, in cluster: Observation) {
     let steps = MemberRejoin(name: name, invocation: invocation).steps(for: new, in: cluster)
-    // Scripts read etcdctl's four settings. A person needs only the complete list in the steps.
+    // Print etcdctl's four settings for scripts, or if there are no steps. A person finds all settings in the steps.
     if steps.isEmpty || !invocation.personReadsResults || invocation.format != .simple {
       reportSettings(of: new, in: cluster)
     }

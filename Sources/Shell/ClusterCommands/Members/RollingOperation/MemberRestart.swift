@@ -90,7 +90,7 @@ private struct MemberRestart {
       } step: { member, beforeRestart in
         let remaining = members.filter { $0 != member && !done.contains($0) }
         let earlierProgress = done.isEmpty ? "" : "restarted \(done.titles); "
-        let isManual = program.isEmpty && operation.lab == nil
+        let isManual = program.isEmpty && operation.lab == nil  // `lab` controls the nodes of an embedded cluster.
         let progress =
           isManual
           ? "asked you to restart \(member.title); no completed restart was seen"
@@ -98,7 +98,7 @@ private struct MemberRestart {
         operation.resumePoint?.done = earlierProgress + progress
         let recovery = try await restart(member, after: beforeRestart, isLast: remaining.isEmpty, on: operation)
         done.append(member)
-        // Skip the stability checks if another member is down, because restarting that member risks nothing.
+        // Skip the stability checks if `recovery` is nil, or if a remaining member is down and so is safe to restart.
         guard let recovery, remaining.allSatisfy(recovery.works) else { return }
         operation.resumePoint?.done = "restarted \(done.titles)"
         do {
@@ -206,11 +206,11 @@ private struct MemberRestart {
     if members.contains(where: cluster.works) {
       try RollingOperation.checkNoAdditionIsPending(to: "restart members", cluster)
     }
-    // Refuse if the members of a cluster of two might not reconnect, because it would never regain quorum.
+    // Refuse if the members might not reconnect after a restart, because a cluster of two would never regain quorum.
     if cluster.needsEveryVoter, cluster.members.count > 1, let obstacle = cluster.objectionToBreakingLinks {
       throw RollingOperation.refusal(to: "restart members", because: obstacle, cluster)
     }
-    // Members that are down are restarted first. That may make the later restarts safe, so those can't be judged yet.
+    // If a member is down, check only the first restart. Down members go first, and may make later restarts safe.
     let checkable = members.allSatisfy(cluster.works) ? members[...] : members.prefix(1)
     for member in checkable {
       guard let obstacle = cluster.obstacle(toTakingDown: member, acceptsPause: cluster.needsEveryVoter) else {
@@ -241,6 +241,7 @@ private struct MemberRestart {
     } else if program.isEmpty {
       let installation = invocation.session.connection.localConfiguration?.installation
       invocation.inform("restart \(member.title) on \(member.host) now", run: installation?.restartCommands ?? [])
+      // A static pod has no restart command, so show how to stop and start it.
       if let installation, installation.restartCommands.isEmpty, !installation.stopCommands.isEmpty {
         invocation.show([
           ManualStep(text: "Stop its pod.", commands: installation.stopCommands),
@@ -249,7 +250,7 @@ private struct MemberRestart {
         ])
       }
     }
-    // Skip the wait if this member alone cannot restore quorum, because it serves no requests until then.
+    // Skip the wait if later restarts are needed to restore quorum, because this member serves no requests until then.
     if !isLast, let voters = cluster.voters, voters.up + 1 < voters.quorum {
       operation.report("\(member.title) can't be checked until there is a quorum", ["name": .text(member.title)])
       return nil

@@ -13,7 +13,7 @@ struct PlanStep {
     self.text = text ?? scriptText
   }
 
-  /// Mentions the leadership transfer that precedes this step if the member is the leader.
+  /// Prefixes this step with the leadership transfer, if the member is the leader and has a possible successor.
   func afterLeadershipTransfer(from member: Member?, in cluster: Observation) -> PlanStep {
     guard let member, cluster.leads(member), cluster.nextLeader(after: member, preferring: []) != nil else {
       return self

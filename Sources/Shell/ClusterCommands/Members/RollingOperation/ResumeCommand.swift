@@ -13,12 +13,12 @@ struct ResumeCommand {
   /// The program after `--`.
   var program: [String] = []
 
-  /// The complete command, with those flags of the stopped command that still apply.
+  /// The complete command. It includes the flags of `invocation`, the stopped command, that still apply.
   func suggestion(after invocation: Invocation) -> SuggestedCommand {
     let flags = flags + inheritedFlags(from: invocation) + inheritedGlobalFlags(from: invocation)
     var words = command.name.split(separator: " ").map(String.init)
     if arguments.contains(where: { $0.utf8.first == UInt8(ascii: "-") }) {
-      words += flags + ["--"] + arguments
+      words += flags + ["--"] + arguments  // Keeps an argument with a leading dash from being read as a flag.
     } else {
       words += arguments + flags
     }

@@ -72,7 +72,7 @@ struct RollingDefragmentation {
     return steps
   }
 
-  /// Defragments the planned members one at a time, and then any skipped member whose database is still larger.
+  /// Defragments the planned members one at a time, and then any member that seemed compact but proves to be larger.
   ///
   /// - Parameters:
   ///   - command: the command that resumes the operation.

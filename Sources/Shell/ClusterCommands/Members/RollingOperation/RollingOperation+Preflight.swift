@@ -35,7 +35,7 @@ extension RollingOperation {
     return cluster
   }
 
-  /// A finding that rules out any operation: unknown members, kine instead of etcd, no access, or a split brain.
+  /// The problem that rules out any operation: unknown members, kine instead of etcd, no access, or a split brain.
   private static func blockingFinding(in cluster: Observation) -> Finding? {
     let findings = Diagnosis(cluster).findings
     if cluster.members.isEmpty || cluster.isKine { return findings.first }
@@ -59,8 +59,8 @@ extension RollingOperation {
     }
   }
 
-  /// Refuses while a cluster has two voters and an unstarted learner. That is a cluster of three in the middle of a
-  /// replacement, and its operator doesn't expect the downtime that a cluster of two has.
+  /// Throws if the cluster has two voters and an unstarted learner. This is a three-member cluster in the middle of a
+  /// replacement, whose operator doesn't expect the downtime that stopping one of two voters causes.
   static func checkNoAdditionIsPending(to action: String, _ cluster: Observation) throws(ShellError) {
     guard cluster.members.count(where: { !$0.isLearner }) == 2,
       let learner = cluster.members.first(where: { $0.isLearner && $0.name.isEmpty })

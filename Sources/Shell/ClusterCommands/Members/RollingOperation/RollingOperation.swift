@@ -47,9 +47,9 @@ final class RollingOperation: Sendable {
     var lastObservation: Observation
     /// The member that is being stopped or removed.
     var currentMemberID: UInt64?
-    /// The restarted members as they were on recovery. If one restarts again, the operation stops.
+    /// The probe of each restarted member from when it had recovered. If a member restarts again, the operation stops.
     var watchedProbes: [Probe] = []
-    var reportedFindings: [Finding]
+    var reportedFindings: [Finding]  // The problems that the user has already been warned about.
   }
 
   static let dryRun = DryRun.described("print the planned steps without running them")
@@ -66,7 +66,7 @@ final class RollingOperation: Sendable {
 
   private var client: ClusterClient { state.withLock { $0.client } }
   var etcd: any Etcd { client.etcd }
-  var lab: (any Lab)? { invocation.session.node.lab }
+  var lab: (any Lab)? { invocation.session.node.lab }  // Controls the nodes of an embedded cluster.
   var timeLimit: Duration { invocation.flags[Self.timeout] }
   var resumePoint: ResumePoint? {
     get { state.withLock { $0.resumePoint } }
@@ -112,6 +112,7 @@ final class RollingOperation: Sendable {
     }
   }
 
+  /// Adds the progress so far to the error, and either the command that resumes the operation or other advice.
   private func addingNextSteps(to error: any Error) -> any Error {
     let session = invocation.session
     var failure = ShellError(any: Task.isCancelled ? CancellationError() : error)
@@ -135,7 +136,7 @@ final class RollingOperation: Sendable {
     }
     if let done = resumePoint?.done {
       if session.mode == .script, session.settings.showsFrames {
-        // The machine-readable result has no field for the progress, so the progress goes into `cause`.
+        // With `:set frames on`, the machine-readable result has no field for the progress, so it goes into `cause`.
         failure = ShellError(any: invocation.failure(failure, leaving: done))
       } else {
         failure.footnote = "  done:   \(done)"
@@ -146,7 +147,8 @@ final class RollingOperation: Sendable {
     return failure
   }
 
-  /// The endpoints for the resume command. Empty if the user's own endpoints still reach a voter that stays up.
+  /// The endpoints for the resume command. Empty if the user's own endpoints suffice, because no others were discovered
+  /// or because they reach a voter that stays up.
   private var endpointsForResuming: [String] {
     let state = state.withLock { $0 }
     if state.client.discovered.isEmpty { return [] }
@@ -200,7 +202,7 @@ final class RollingOperation: Sendable {
       let cluster = try await examine(before: step)
       let diagnosis = Diagnosis(cluster)
       if let reason = try reasonToDelay(step, diagnosis, waited: .now - start) {
-        deadline = .now + gracePeriod
+        deadline = .now + gracePeriod  // A delay has its own time limit, so the grace period starts again.
         try await progress.pause(showing: reason)
         continue
       }
@@ -219,7 +221,7 @@ final class RollingOperation: Sendable {
         do throws(EtcdError) {
           _ = try await etcd.call(RPCs.moveLeader, .with { $0.targetID = successor.id }, at: leader.endpoint)
           invocation.console.writeErrorLine("transferred leadership from \(member.title) to \(successor.title)")
-          // Examine the cluster again to confirm the transfer. Allow extra time, in case the deadline is close.
+          // Loop to confirm the transfer. Allow extra time for this, in case the deadline is close.
           if .now < deadline + Self.settlingTime { continue }
           reasonToWait = "\(member.title) became the leader again after each leadership transfer"
         } catch {
@@ -237,7 +239,7 @@ final class RollingOperation: Sendable {
     if let member = step.member, cluster.leads(member) { cluster = await client.examiner.examineLinks(after: cluster) }
     try Task.checkCancellation()
     try checkWatchedMembers(in: remember(cluster))
-    return cluster.withHashes(from: initialObservation)
+    return cluster.withHashes(from: initialObservation)  // Hashing the data again would be expensive.
   }
 
   /// Returns why the step has to wait, or nil if it may run now. Throws if waiting any longer is pointless.
@@ -283,7 +285,7 @@ final class RollingOperation: Sendable {
         return .now < end ? "checking that \(member.title) stays up for \(GoValue.text(duration)) (--watch-time)" : nil
       }
       let problem = "\(member.title) \(cluster.state(of: member))"
-      // Without a start time, a crash can't be detected later, so treat any downtime as a crash.
+      // Without the process's start time, a crash can't be detected later, so treat any downtime as a crash.
       let mayHaveCrashed = probe?.startTime == nil && cluster.condition(of: member) == .down
       if mayHaveCrashed || .now - lastUp > gracePeriod { throw Self.lateFailure(of: member, cause: problem) }
       return problem
@@ -328,8 +330,8 @@ final class RollingOperation: Sendable {
     }
   }
 
-  /// Adds a new member's endpoint to the client. The endpoint needs no further verification, because no copy of this
-  /// cluster can contain the new member's ID.
+  /// Adds a new member's endpoint to the client, unless the user has specified it. The endpoint can't belong to a copy
+  /// of this cluster, because no copy contains the new member's ID, so it needs no further verification.
   func addEndpoint(of probe: Probe) async throws {
     guard !probe.isGiven else { return }
     let old = client
@@ -416,6 +418,7 @@ final class RollingOperation: Sendable {
     }.get()
   }
 
+  /// Prints the result of a step: `plain` for a person, and otherwise `sentence` or `fields`, which scripts rely on.
   func report(_ sentence: String, plainly plain: String? = nil, _ fields: Record) {
     invocation.reportRow(invocation.sentence(sentence, plainly: plain ?? sentence), fields)
     invocation.console.flush()

@@ -20,7 +20,7 @@ enum HostFile {
     let mode: Int
     let owner: String
     let group: String
-    /// The user who reads the file, and the user who ran sudo.
+    /// The accounts on whose behalf the file is read: the current user and, under sudo, the user who ran sudo.
     let readers: [String]
 
     /// Distributions give their files to these accounts, which control etcd anyway.
@@ -29,7 +29,7 @@ enum HostFile {
     var hasTrustedOwner: Bool { (Self.serviceAccounts + readers).contains(owner) }
 
     var isWritableByOthers: Bool {
-      // Many systems give each user a private group, and make new files writable for that group.
+      // A group named after the owner is private. Many systems give each user one, and make new files writable for it.
       let isGroupShared = group != owner
       let isWorldWritable = mode & 0o002 != 0
       let isGroupWritable = mode & 0o020 != 0

@@ -45,6 +45,7 @@ struct SSHFileReader: HostFileReader {
   }
 
   func paths(matching patterns: [String]) async throws -> [String] {
+    // The unquoted `$@` expands the wildcards, and the empty IFS keeps it from splitting paths at spaces.
     let script = #"echo; IFS=; for file in $@; do [ -e "$file" ] && echo "\#(Self.marker)$file"; done"#
     let output = try await run(sudo + ["sh", "-c", script, "sh"] + patterns).output
     let lines = String(decoding: output, as: UTF8.self).split(whereSeparator: \.isNewline)

@@ -11,7 +11,7 @@ extension ConfigurationFile {
       let place = Document.Place(line: reader.line, column: 1)
       guard let command = try reader.nextCommand(variables: variables) else { break }
       let words = Array(command.drop { $0 == "export" || $0 == "exec" })
-      guard let first = words.first, first != "set" else { continue }
+      guard let first = words.first, first != "set" else { continue }  // Skips empty lines, and `set -a` or the like.
       let isSectionHeader = first.hasPrefix("[") && first.hasSuffix("]")
       if isSectionHeader { continue }
       let hasAssignments = addAssignments(words)
@@ -35,7 +35,7 @@ extension ConfigurationFile {
     var words = line
     // Unlike a shell, systemd allows spaces around the equals sign and in an unquoted value.
     if words.count > 1, words[1].hasPrefix("=") { words.replaceSubrange(0...1, with: [words[0] + words[1]]) }
-    words[0].trimPrefix("Environment=")
+    words[0].trimPrefix("Environment=")  // As in a line of a systemd unit.
     var currentName: String?  // A word that is not an assignment continues this variable's value.
     for word in words {
       let name = String(word.prefix { $0.isLetter || $0.isNumber || $0 == "_" })

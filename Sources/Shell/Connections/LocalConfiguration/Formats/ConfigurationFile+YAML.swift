@@ -3,7 +3,7 @@ import Documents
 extension ConfigurationFile {
   /// Reads a pod manifest, or the file for etcd's `--config-file`.
   mutating func readYAML(_ text: String) throws(Document.Flaw) {
-    for document in try Document.all(inYAML: Array(text.utf8)) where !mentionsEtcd {
+    for document in try Document.all(inYAML: Array(text.utf8)) where !mentionsEtcd {  // Until one has etcd settings.
       if let pod = document["spec"] {
         try readPod(pod)
         isPod = true

@@ -5,7 +5,7 @@ struct SystemdUnit {
   struct EnvironmentFile {
     /// May contain wildcards.
     let path: String
-    let isOptional: Bool
+    let isOptional: Bool  // True if the unit writes a `-` before the path.
   }
 
   /// Where systemd looks for units and their drop-ins, in order of precedence; see systemd.unit(5).
