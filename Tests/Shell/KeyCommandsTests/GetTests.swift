@@ -93,8 +93,9 @@ struct GetTests {
     try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: jq)
     let event = #"{"apiVersion":"v1","count":7,"kind":"Event","metadata":{"uid":"1"}}"#
     await stage.run("put /r/a '\(event)'\nput /r/b '\(event)'")
+    let copy = stage.folder.file("all.kind")
     for flags in ["", "--limit 5"] {
-      for filter in [".metadata", ".kvs", ".count", ".", ".count | tee all.kind"] {
+      for filter in [".metadata", ".kvs", ".count", ".", ".count | tee \(copy)"] {
         await stage.run("get --prefix /r/ \(flags) -o json | \(jq) \(filter) > out.txt")
         let text = try stage.folder.read("out.txt")
         #expect(filter == ".metadata" ? text == "\(event)\n\(event)\n" : text.hasPrefix(#"{"header""#), "\(text)")
