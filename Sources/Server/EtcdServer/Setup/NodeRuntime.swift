@@ -45,6 +45,9 @@ public enum NodeLane: Int, CaseIterable, Sendable {
 public final class SystemRuntime: NodeRuntime {
   private let start = SuspendingClock.now
   private let queues: [DispatchQueue]
+  /// Replaces the commit queue if Dispatch's threads have small stacks, because log entries from etcd may contain
+  /// deeply nested transactions. It is also nil if the system has refused the thread.
+  private let commitThread = ThreadStack.isDefaultLarge ? nil : try? ThreadPool.reserveThread()
 
   public init() {
     queues = NodeLane.allCases.map { lane in
@@ -65,10 +68,8 @@ public final class SystemRuntime: NodeRuntime {
   }
 
   public func run(on lane: NodeLane, _ work: @escaping @Sendable () -> Void) {
-    let queue = queues[lane.rawValue]
-    guard lane == .commit else { return queue.async(execute: work) }
-    // Commit on a large stack, because log entries from etcd may contain deeply nested transactions.
-    queue.async { ThreadStack.withLargeStack(work) }
+    if lane == .commit, let commitThread { return commitThread.submit(work) }
+    queues[lane.rawValue].async(execute: work)
   }
 }
 
