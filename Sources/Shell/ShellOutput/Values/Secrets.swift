@@ -74,7 +74,7 @@ package enum Secrets {
     return isDoubtful ? .content : .variable
   }
 
-  /// True if a digit follows a word or the value has symbols, as in `hunter2` or `p@ss`, but not in `orders.v2`.
+  /// True if a digit follows a word or the value has one of `!@$%&`, as in `hunter2` or `p@ss`, but not `orders.v2`.
   private static func resemblesPassword(_ value: Data) -> Bool {
     String(decoding: value, as: UTF8.self).contains(/[A-Za-z]{2}\d|[!@$%&]/)
   }
