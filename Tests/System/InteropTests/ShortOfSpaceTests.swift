@@ -30,4 +30,31 @@ import Testing
       #expect(output.text == "0 1 2\n1 2\n1\nsmall\n", "\(flags): \(output)")
     }
   }
+
+  @Test("Old WAL files make room for a database that has outgrown its last checkpoint")
+  func growingDatabase() async throws {
+    let folder = TemporaryFolder()
+    let script = """
+      cd "$1"; mkdir disk; mount -t tmpfs -o size=300m tmpfs disk
+      head -c 1000000 /dev/zero | tr '\\0' x >value
+      echo 'max-wals: 5' >five-wals.yaml
+      for revision in $(seq 2 140); do printf 'put k < value\\ncompaction %d\\n' $revision; done >writes.etch
+      "$0" --data-dir disk/d --config-file five-wals.yaml -f writes.etch >/dev/null
+      "$0" serve --data-dir disk/d --max-wals 5 --listen-peer-urls http://127.0.0.1:0 \\
+        --listen-client-urls http://127.0.0.1:$2 --advertise-client-urls http://127.0.0.1:$2 2>log &
+      trap "kill $!; wait" EXIT
+      until "$0" --endpoints 127.0.0.1:$2 get k &>/dev/null; do kill -0 $!; done
+      # Each put adds 1 MB to the database, and almost nothing to the WAL. The total exceeds the free space.
+      "$0" --endpoints 127.0.0.1:$2 -c 'repeat 140 put k --ignore-value' >/dev/null
+      until [ $(stat -c %s disk/d/member/snap/db) -gt 135000000 ]; do
+        if grep 'No space left' log; then exit 1; fi
+        sleep 0.1
+      done
+      """
+    let output = try await Program.run(
+      "unshare",
+      ["--map-root-user", "--mount", "bash", "-ec", script, Program.etch, folder.path, "\(FreePort.pick())"],
+      timeout: .seconds(280))
+    #expect(output.status == 0, "\(output)")
+  }
 }

@@ -47,8 +47,7 @@ extension StateMachine.Core {
 
   var checkpoint: Checkpoint { Checkpoint(state: state, position: position) }
 
-  /// Bytes of the backend file that a checkpoint would write now, to within a few percent.
-  var databaseSize: Int64 { Int64(Checkpoint.emptySize + state.store.byteCount) }
+  var databaseSize: Int64 { Int64(Checkpoint.estimatedSize(of: state)) }
 }
 
 /// Wakes something that waits for the state, such as a watch. Called once, outside all locks.

@@ -31,7 +31,10 @@ public struct Checkpoint: Sendable {
   }
 
   /// The size of a backend file without keys: five pages, as in etcd.
-  static let emptySize = 4096 * 5
+  private static let emptySize = 4096 * 5
+
+  /// Bytes of the backend file that a checkpoint of this state would write, to within a few percent.
+  static func estimatedSize(of state: borrowing ClusterState) -> Int { emptySize + state.store.byteCount }
 
   package enum Bucket: String, CaseIterable {
     case alarm, auth, authRoles, authUsers, cluster, key, lease, members

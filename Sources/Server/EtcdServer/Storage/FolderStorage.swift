@@ -44,6 +44,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private var missingCheckpoint = MissingCheckpointDetector()
   /// The bytes of entries appended since the last checkpoint that allowed old segments to be removed.
   private var bytesSinceCheckpoint: Int
+  /// The estimated size of the checkpoint that was begun last, whether or not it has succeeded.
+  private var attemptedCheckpointSize = 0
   /// A checkpoint is due when `bytesSinceCheckpoint` reaches both this size and the size of the last checkpoint.
   private let checkpointLogSize: Int
   /// A checkpoint is also due after this many entries.
@@ -227,6 +229,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       checkpoints.allowRelease(upTo: position.index)
     }
     // Remove old segments first if they occupy the space that this checkpoint needs.
+    attemptedCheckpointSize = Checkpoint.estimatedSize(of: state)
     if excessSegmentCount > 0, let released = release(from: writer) { removeInBackground(released) }
     let isTimed = !isDue && failure == nil  // Only the timer has asked for this checkpoint, and it isn't a retry.
     if !isTimed { resetCheckpointTriggers(of: state, at: position) }
@@ -238,7 +241,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     guard !retention.keepsEverything, pendingRemovalCount.load(ordering: .acquiring) == 0,
       let freeBytes = disk.freeBytesBesideWAL
     else { return 0 }
-    let missingBytes = Double(LogWriter.segmentSize + 2 * lastCheckpoint.size) - freeBytes
+    let checkpointSize = max(lastCheckpoint.size, attemptedCheckpointSize)
+    let missingBytes = Double(LogWriter.segmentSize + 2 * checkpointSize) - freeBytes
     return missingBytes > 0 ? Int((missingBytes / Double(LogWriter.segmentSize)).rounded(.up)) : 0
   }
 
