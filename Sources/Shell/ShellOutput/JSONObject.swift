@@ -59,7 +59,7 @@ struct JSONObject: ~Copyable {
     let wasOpen = isOpen
     writeName(name)
     if out.text(data, in: .goJSON) { return }
-    out.truncate(to: count)  // Take back the name that was just written.
+    out.truncate(to: count)  // Remove the name that was just written.
     isOpen = wasOpen
     bytes("\(name)_base64", data)
   }
