@@ -126,11 +126,14 @@ public final class LogWriter {
     rememberMetadataAndState(in: records)
   }
 
+  /// The number of segments before the one that contains the entry at `index`.
+  public func segmentCount(before index: UInt64) -> Int { segments.lastIndex { $0.firstIndex <= index } ?? 0 }
+
   /// Releases the segments before the one that contains the entry at `index`.
   /// - Parameter count: the minimum number of segments to keep.
   /// - Returns: the segments for the caller to remove, or nil if there are none.
   public func release(upTo index: UInt64, keeping count: Int = 1) -> ReleasedSegments? {
-    let surplus = min(segments.lastIndex { $0.firstIndex <= index } ?? 0, segments.count - count)
+    let surplus = min(segmentCount(before: index), segments.count - count)
     // After a failed append, keep all segments. The lost batch may have recorded the checkpoint that replaces them.
     guard surplus > 0, failure == nil else { return nil }
     segments.removeFirst(surplus)

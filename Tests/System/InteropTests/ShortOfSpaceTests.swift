@@ -2,16 +2,32 @@ import TestSupport
 import Testing
 
 @Suite(.needsUserNamespaces, .timeLimit(.minutes(10))) struct ShortOfSpaceTests {
-  @Test("A nearly full disk costs only as many WAL files as free the missing space, and the log says so")
-  func oldestFileGoes() async throws {
+  /// Runs a Bash script beside a disk of 300 MB, on which `disk/d` has three WAL files and a small database.
+  private func run(_ script: String, _ arguments: String...) async throws -> Program.Output {
     let folder = TemporaryFolder()
-    let script = """
-      cd "$1"; mkdir -p disk; mount -t tmpfs -o size=300m tmpfs disk
+    let setup = """
+      cd "$1"; mkdir disk; mount -t tmpfs -o size=300m tmpfs disk
       head -c 1000000 /dev/zero | tr '\\0' x >value
       echo 'max-wals: 5' >five-wals.yaml
       for revision in $(seq 2 140); do printf 'put k < value\\ncompaction %d\\n' $revision; done >writes.etch
       "$0" --data-dir disk/d --config-file five-wals.yaml -f writes.etch >/dev/null
       sequences() { ls disk/d/member/wal | cut -c 16 | xargs; }
+      serve() {
+        "$0" serve --data-dir disk/d --max-wals 5 --listen-peer-urls http://127.0.0.1:0 \\
+          --listen-client-urls http://127.0.0.1:$1 --advertise-client-urls http://127.0.0.1:$1 2>log &
+        trap "kill $!; wait" EXIT
+        until "$0" --endpoints 127.0.0.1:$1 get k &>/dev/null; do kill -0 $!; done
+      }
+      """
+    return try await Program.run(
+      "unshare",
+      ["--map-root-user", "--mount", "bash", "-ec", "\(setup)\n\(script)", Program.etch, folder.path] + arguments,
+      timeout: .seconds(280))
+  }
+
+  @Test("A nearly full disk costs only as many WAL files as free the missing space, and the log says so")
+  func oldestFileGoes() async throws {
+    let script = """
       sequences
       head -c $(($(df -B1 --output=avail disk | tail -1) - 55000000)) /dev/zero >disk/other
       "$0" serve --data-dir disk/d $2 --listen-peer-urls http://127.0.0.1:0 \\
@@ -23,27 +39,15 @@ import Testing
       "$0" --data-dir disk/d get k --print-value-only
       """
     for flags in ["--max-wals 5", ""] {
-      let output = try await Program.run(
-        "unshare",
-        ["--map-root-user", "--mount", "bash", "-ec", script, Program.etch, folder.path, flags, "\(FreePort.pick())"],
-        timeout: .seconds(280))
+      let output = try await run(script, flags, "\(FreePort.pick())")
       #expect(output.text == "0 1 2\n1 2\n1\nsmall\n", "\(flags): \(output)")
     }
   }
 
   @Test("Old WAL files make room for a database that has outgrown its last checkpoint")
   func growingDatabase() async throws {
-    let folder = TemporaryFolder()
     let script = """
-      cd "$1"; mkdir disk; mount -t tmpfs -o size=300m tmpfs disk
-      head -c 1000000 /dev/zero | tr '\\0' x >value
-      echo 'max-wals: 5' >five-wals.yaml
-      for revision in $(seq 2 140); do printf 'put k < value\\ncompaction %d\\n' $revision; done >writes.etch
-      "$0" --data-dir disk/d --config-file five-wals.yaml -f writes.etch >/dev/null
-      "$0" serve --data-dir disk/d --max-wals 5 --listen-peer-urls http://127.0.0.1:0 \\
-        --listen-client-urls http://127.0.0.1:$2 --advertise-client-urls http://127.0.0.1:$2 2>log &
-      trap "kill $!; wait" EXIT
-      until "$0" --endpoints 127.0.0.1:$2 get k &>/dev/null; do kill -0 $!; done
+      serve $2
       # Each put adds 1 MB to the database, and almost nothing to the WAL. The total exceeds the free space.
       "$0" --endpoints 127.0.0.1:$2 -c 'repeat 140 put k --ignore-value' >/dev/null
       until [ $(stat -c %s disk/d/member/snap/db) -gt 135000000 ]; do
@@ -51,10 +55,36 @@ import Testing
         sleep 0.1
       done
       """
-    let output = try await Program.run(
-      "unshare",
-      ["--map-root-user", "--mount", "bash", "-ec", script, Program.etch, folder.path, "\(FreePort.pick())"],
-      timeout: .seconds(280))
+    let output = try await run(script, "\(FreePort.pick())")
     #expect(output.status == 0, "\(output)")
+  }
+
+  @Test("Old WAL files stay if a grown database cannot fit even without them")
+  func databaseTooLarge() async throws {
+    let script = """
+      serve $2
+      "$0" --endpoints 127.0.0.1:$2 -c 'repeat 270 put k --ignore-value' >/dev/null
+      until grep -q 'No space left' log; do sleep 0.1; done
+      sequences
+      """
+    let output = try await run(script, "\(FreePort.pick())")
+    #expect(output.text == "0 1 2\n", "\(output)")
+  }
+
+  @Test("Old WAL files stay if a deleted database cannot be written again, because they are the only copy of the data")
+  func databaseDeleted() async throws {
+    let script = """
+      mount -o remount,size=900m disk
+      "$0" --data-dir disk/d --config-file five-wals.yaml -c 'repeat 200 put k --ignore-value' >/dev/null
+      serve $2
+      head -c $(($(df -B1 --output=avail disk | tail -1) - 15000000)) /dev/zero >disk/other
+      rm disk/d/member/snap/db
+      until grep -q 'No space left' log; do sleep 0.1; done
+      trap - EXIT; kill $!; wait $! || rm disk/other
+      sequences
+      "$0" --data-dir disk/d get k --print-value-only | tr -d '\\n' | cmp value
+      """
+    let output = try await run(script, "\(FreePort.pick())")
+    #expect(output.status == 0 && output.text == "0 1 2\n", "\(output)")
   }
 }

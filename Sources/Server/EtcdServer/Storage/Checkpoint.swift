@@ -33,7 +33,8 @@ public struct Checkpoint: Sendable {
   /// The size of a backend file without keys: five pages, as in etcd.
   private static let emptySize = 4096 * 5
 
-  /// Bytes of the backend file that a checkpoint of this state would write, to within a few percent.
+  /// Bytes of the backend file that a checkpoint of this state would write, without the unused space in pages.
+  /// With values of about half a page, the file is almost twice as large.
   static func estimatedSize(of state: borrowing ClusterState) -> Int { emptySize + state.store.byteCount }
 
   package enum Bucket: String, CaseIterable {

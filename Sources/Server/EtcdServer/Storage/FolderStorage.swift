@@ -44,7 +44,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   private var missingCheckpoint = MissingCheckpointDetector()
   /// The bytes of entries appended since the last checkpoint that allowed old segments to be removed.
   private var bytesSinceCheckpoint: Int
-  /// The estimated size of the checkpoint that was begun last, whether or not it has succeeded.
+  /// The estimated size of the checkpoint that was begun last, even if it has failed; 0 if it cannot fit on the disk.
   private var attemptedCheckpointSize = 0
   /// A checkpoint is due when `bytesSinceCheckpoint` reaches both this size and the size of the last checkpoint.
   private let checkpointLogSize: Int
@@ -228,12 +228,19 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       bytesSinceCheckpoint = 0
       checkpoints.allowRelease(upTo: position.index)
     }
-    // Remove old segments first if they occupy the space that this checkpoint needs.
-    attemptedCheckpointSize = Checkpoint.estimatedSize(of: state)
-    if excessSegmentCount > 0, let released = release(from: writer) { removeInBackground(released) }
+    if let released = makeRoom(for: state, in: writer) { removeInBackground(released) }
     let isTimed = !isDue && failure == nil  // Only the timer has asked for this checkpoint, and it isn't a retry.
     if !isTimed { resetCheckpointTriggers(of: state, at: position) }
     checkpoints.begin(Checkpoint(state: state, position: position), isTimed: isTimed)
+  }
+
+  /// Releases old segments if they occupy the space that a checkpoint of this state needs.
+  private func makeRoom(for state: ClusterState, in writer: LogWriter) -> ReleasedSegments? {
+    let size = Checkpoint.estimatedSize(of: state)
+    let releasableBytes = writer.segmentCount(before: checkpoints.recordedIndex) * LogWriter.segmentSize
+    let canFit = Double(size - releasableBytes) <= disk.freeBytesBesideWAL ?? .infinity
+    attemptedCheckpointSize = canFit ? size : 0
+    return excessSegmentCount > 0 ? release(from: writer) : nil
   }
 
   /// How many segments must go to leave room for the next segment, a checkpoint, and a backup of the checkpoint's size.
@@ -256,6 +263,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// Releases the segments that aren't kept as history. On a nearly full disk, it also releases the oldest history, so
   /// that writes can continue.
   private func release(from writer: LogWriter) -> ReleasedSegments? {
+    // If `db` has been deleted, the log may be the data's only copy. Give it up only for a checkpoint that can fit.
+    if attemptedCheckpointSize == 0, disk.isCheckpointMissing { return nil }
     let fittingCount = max(1, writer.segmentCount - excessSegmentCount)
     let surplus = writer.release(upTo: checkpoints.releasableIndex, keeping: retention.minimumSegmentCount)
     let keptCount = writer.segmentCount
