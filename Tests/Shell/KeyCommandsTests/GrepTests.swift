@@ -38,7 +38,9 @@ struct GrepTests {
         var words =
           pick(withObjects ? 1...3 : 0...3, of: oneText) + pick(0...2, of: "-i -r -l --word-regexp --word-regexp")
         words += pick(1...1, of: "-E -E -F") + pick(0...2, of: "-m0 -m1 -m1 -m2 -m3 --max-count=2 -m1000")
-        let patterns = pick(1...2, of: "a ab a.b a|ab|aba (a|b)+ ^a b$ ^$ [a-z]+: ginx shop/web traefik kind A1 1_?a*")
+        var patterns = pick(1...2, of: "a ab a.b a|ab|aba (a|b)+ ^a b$ ^$ [a-z]+: ginx shop/web traefik kind A1 1_?a*")
+        // After a line's first match, GNU grep 3.8 can miss a word that begins a longer match of the other pattern.
+        if words.contains("-o"), words.contains("--word-regexp") { patterns = [patterns[0]] }
         words += patterns.count == 1 ? patterns : patterns.flatMap { ["-e", $0] }
         let expected = try await Program.run("grep", ["-a"] + words + files, environment: ["LC_ALL": "C.UTF-8"])
         let found = await stage.run("grep \(words.map { "'\($0)'" }.joined(separator: " ")) \(folder.path)")
@@ -90,7 +92,7 @@ struct GrepTests {
 
   private static let values: KeyValuePairs<String, Data> = [
     "/json": json.data, "/k": "needle".data, "/k/sub": "other\n/path".data, "/kk": "needle".data,
-    "/short": #"{"on":1}"#.data, "/registry/a": "app: web".data,
+    "/short": #"{"on":1}"#.data, "/registry/a": "app: web".data, "/words": "ab:a.bb".data,
     "/r/encrypted": "k8s:enc:aescbc:v1:key1:x".data,
     "/r/map": object("ConfigMap", field(2, field(1, "f".data), field(2, "port 1\nport 2\n".data))),
     "/r/pod": object(
@@ -117,6 +119,7 @@ struct GrepTests {
     ("cd /k\ngrep needle .", ""),
     (#"grep -l '"on": 1'"#, "/short\n"), ("grep on /short", "/short:{\"on\":1}\n"),
     ("grep -o '(nee|needle)}?' /kk", "/kk:needle\n"),
+    ("grep -o --word-regexp -e a.b -e 'a|ab' /words", "/words:ab\n/words:a\n"),
     ("grep ' |[[:space:]]' /short", ""), (#"grep -l '"on": *[^1]'"#, ""), (#"grep -l '"on":\s1'"#, "/short\n"),
     (#"grep -lF '"on": 1'"#, "/short\n"), (#"grep -l '^ +"on"'"#, "/short\n"), (#"grep -v '"on": 1' /short"#, ""),
     (#"grep -o '"host": "d.*"'"#, "/json:\"host\": \"db\"\n"), (#"grep 'debug|"host":[^"]'"#, "/json:\(json)\n"),
