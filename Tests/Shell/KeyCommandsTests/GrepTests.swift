@@ -39,7 +39,8 @@ struct GrepTests {
           pick(withObjects ? 1...3 : 0...3, of: oneText) + pick(0...2, of: "-i -r -l --word-regexp --word-regexp")
         words += pick(1...1, of: "-E -E -F") + pick(0...2, of: "-m0 -m1 -m1 -m2 -m3 --max-count=2 -m1000")
         var patterns = pick(1...2, of: "a ab a.b a|ab|aba (a|b)+ ^a b$ ^$ [a-z]+: ginx shop/web traefik kind A1 1_?a*")
-        // After a line's first match, GNU grep 3.8 can miss a word that begins a longer match of the other pattern.
+        // After a line's first match, GNU grep 3.8 can miss a word at the start of a longer match.
+        // No single pattern above causes that.
         if words.contains("-o"), words.contains("--word-regexp") { patterns = [patterns[0]] }
         words += patterns.count == 1 ? patterns : patterns.flatMap { ["-e", $0] }
         let expected = try await Program.run("grep", ["-a"] + words + files, environment: ["LC_ALL": "C.UTF-8"])
