@@ -37,7 +37,7 @@ final class OutputSpool: Console.Sink {
   }
 
   /// Sends the spooled output to the program that writes the file. If spooling failed, throws without starting it.
-  func send(to program: @autoclosure () -> Pager) async throws(ShellError) {
+  func send(to program: @autoclosure () -> PipedProgram) async throws(ShellError) {
     if let error = writeError.withLock({ $0 }) { throw ShellError(DiskError(.write, path, errno: error)) }
     if lseek(descriptor, 0, SEEK_CUR) == 0 { return }  // Without any output, leave the file as it is.
     lseek(descriptor, 0, SEEK_SET)

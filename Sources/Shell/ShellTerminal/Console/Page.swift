@@ -1,3 +1,4 @@
+import Platform
 import ShellLanguage
 import ShellOutput
 import Synchronization
@@ -13,7 +14,7 @@ import Synchronization
 package final class Page: Console.Sink {
   private enum State {
     case holding([UInt8], rows: Int)
-    case paging(Pager)
+    case paging(PipedProgram)
     case passingThrough
   }
 
@@ -26,7 +27,7 @@ package final class Page: Console.Sink {
 
   /// Nil if there is no pager.
   package convenience init?(on screen: Console) {
-    guard let program = Pager.program(), let size = Terminal.size else { return nil }
+    guard let program = Self.pagerCommand(), let size = Terminal.size else { return nil }
     self.init(on: screen, size: size, program: program)
   }
 
@@ -72,7 +73,7 @@ package final class Page: Console.Sink {
         screen.lendTerminal()
         let owner = ChildProcess.Owner(
           console: screen, warn: { [screen] in screen.writeAtOnce($0 + "\n") }, holdsLock: { false })
-        let pager = Pager(program, for: owner) { [self] in
+        let pager = PipedProgram(program, for: owner) { [self] in
           let didPagerStart = self.pager != nil
           if didPagerStart { command.withLock { $0 }?.cancel() }  // The user has quit the pager.
         }
@@ -101,7 +102,15 @@ package final class Page: Console.Sink {
 
   package func waitForReader() async { await pager?.waitUntilWritten() }
 
-  private var pager: Pager? {
+  /// The program in PAGER, otherwise `less`; nil if it isn't installed.
+  private static func pagerCommand() -> [String]? {
+    let configured = getenv("PAGER").map { String(cString: $0) } ?? ""
+    let words = configured.split(separator: " ").map(String.init)
+    let program = words.isEmpty ? ["less"] : words
+    return ChildProcess.isInstalled(program[0]) ? program : nil
+  }
+
+  private var pager: PipedProgram? {
     state.withLock { state in
       if case .paging(let pager) = state { pager } else { nil }
     }

@@ -2,26 +2,18 @@ import Dispatch
 import Platform
 import ShellLanguage
 
-/// Runs a program, typically a pager such as `less`, and feeds text to its standard input.
-package final class Pager: Sendable {
+/// Runs a pager or the rest of a pipeline, and feeds text to its standard input.
+package final class PipedProgram: Sendable {
   /// Why the program could not be started; nil if it was.
   package let startFailure: String?
   private let child: ChildProcess?
   private let exitStatus: Task<Int32, Never>
   /// The writing end of the pipe to the program; nil if the pipe could not be created.
   private let input: Int32?
-  /// Writes block until the user scrolls, so they run on a separate queue.
-  private let queue = DispatchQueue(label: "etch.pager")
+  /// Writes block until the program reads, so they run on a separate queue.
+  private let queue = DispatchQueue(label: "etch.pipe")
   /// The status that shells report for a program that could not be started.
   private static let commandNotFound: Int32 = 127
-
-  /// The program in PAGER, otherwise `less`; nil if it isn't installed.
-  package static func program() -> [String]? {
-    let configured = getenv("PAGER").map { String(cString: $0) } ?? ""
-    let words = configured.split(separator: " ").map(String.init)
-    let program = words.isEmpty ? ["less"] : words
-    return ChildProcess.isInstalled(program[0]) ? program : nil
-  }
 
   /// Makes `less` exit on Ctrl-C (-K) and say how to quit (-Ps, whose text ends at `$`). The user's own options come
   /// last, so they take precedence. Without any, git's -FRX shows colours and leaves the text on the screen.
@@ -33,12 +25,12 @@ package final class Pager: Sendable {
   /// - Parameters:
   ///   - variables: additions to the program's environment.
   ///   - output: receives what the program prints; nil for the terminal.
-  ///   - whenLeft: called when the user leaves the pager.
+  ///   - onExit: called when the program has ended.
   package init(
     _ program: [String], adding variables: [(String, String)] = [], for owner: ChildProcess.Owner,
-    output: Console? = nil, whenLeft: @escaping @Sendable () -> Void = {}
+    output: Console? = nil, onExit: @escaping @Sendable () -> Void = {}
   ) {
-    // Leaving the pager early must not end this process.
+    // A program that exits early must not end this process.
     signal(SIGPIPE, SIG_IGN)
     var input: Int32?
     var child: ChildProcess?
@@ -56,14 +48,14 @@ package final class Pager: Sendable {
     self.child = child
     exitStatus = Task { [child] in
       let status = await child?.wait()
-      whenLeft()
+      onExit()
       return status ?? Self.commandNotFound
     }
   }
 
   package func write(_ bytes: [UInt8]) {
     guard let input else { return }
-    // The rest is lost if the user has left the pager.
+    // The rest is lost if the program has exited.
     queue.async { SystemCalls.write(bytes, to: input) }
   }
 
@@ -96,7 +88,7 @@ package final class Pager: Sendable {
     }
   }
 
-  /// Ends the text, and returns when the user leaves the pager.
+  /// Ends the text, and returns when the program has exited.
   package func end() async {
     if let input { queue.async { close(input) } }
     _ = await status

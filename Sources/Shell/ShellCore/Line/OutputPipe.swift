@@ -1,0 +1,202 @@
+import ShellFlags
+import ShellLanguage
+import ShellTerminal
+import Synchronization
+
+/// Runs a command with its output piped to a line of the system shell, which also implements `> FILE`.
+struct OutputPipe: Sendable {
+  private typealias Canceller = TaskCanceller<Void, any Error>
+
+  private let effects: Effects
+  private let line: SystemLine
+  private let sign: Word
+  private let session: Session
+  private let output: Console?
+
+  /// - Parameters:
+  ///   - effects: those of the command.
+  ///   - output: receives the output of the last program; nil for the process's own.
+  init(from effects: Effects, to line: SystemLine, after sign: Word, in session: Session, printingOn output: Console?) {
+    self.effects = effects
+    self.line = line
+    self.sign = sign
+    self.session = session
+    self.output = output
+  }
+
+  /// Throws if the command or the system shell fails.
+  ///
+  /// - Parameter invoke: runs the command, with its output on the console that it is given.
+  func run(_ invoke: @escaping @Sendable (Console?) async throws -> Void) async throws {
+    let variables = try session.programVariables(for: line)
+    let check = session.settings.checksPipelines ? line.makePipelineCheck() : nil
+    defer { check?.removeFiles() }
+    session.console.flush()
+    session.console.lendTerminal()
+    defer { session.console.takeTerminalBack() }
+
+    let canceller = Canceller()
+    let sink = makeSink(running: check?.text ?? line.text, with: variables, cancelling: canceller)
+    let spool = makeSpool()
+    let console = Console(sink: spool ?? sink, to: destination)
+    // Skip `del --prev-kv > FILE` if the old values can't be saved. The system shell still runs and prints the error.
+    let isSkipped = effects.onlyChangesCluster && line.isFileUnwritable(with: session.variables)
+    let (result, hasProgramLeft) = await runCommand(cancelledBy: canceller) {
+      if !isSkipped { try await invoke(console) }
+    }
+    console.flush()
+
+    if result.hasCompleteOutput { try await spool?.send(to: sink.program) }
+    if !sink.hasBegun { try result.get() }  // After a failure without output, don't start the program.
+    await end(sink.program)
+    moveCursorToFreshRow()
+    if !hasProgramLeft { try result.get() }
+    if isSkipped { session.note(Warning("the command was not run, because its output file cannot be written")) }
+    try await checkStatus(of: sink.program)
+  }
+
+  // MARK: Where the output goes
+
+  private var replacedFile: String? { line.files(with: session.variables, onlyReplaced: true).last }
+
+  private var destination: Console.Destination {
+    .redirection(replacedFile: replacedFile, isPlain: output?.isPlain == true && session.settings.isStrict)
+  }
+
+  private func makeSink(running text: String, with variables: [(String, String)], cancelling canceller: Canceller)
+    -> ProgramOutput
+  {
+    let shell = session.settings.pipesThroughBash ? "bash" : "sh"
+    // If a program such as `head` exits first, cancel the command at its next output, as SIGPIPE would, unless it
+    // changes the cluster or runs a finite script. Cancel a watch at once, since its next event may never come.
+    let isEndless = effects.contains(.keepsRunning)
+    let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
+    let isWaiting = !effects.isDisjoint(with: Session.waitingEffects)
+    let sink = ProgramOutput(errors: session.console, holdsErrors: !isWaiting) { onExit in
+      PipedProgram([shell, "-c", text], adding: variables, for: session.programOwner, output: output, onExit: onExit)
+    } onExit: { hasUnreadOutput in
+      if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
+    }
+    // The program normally starts at the first output, so that an early failure leaves the file unchanged.
+    if isWaiting { _ = sink.program }  // Start it now, because the first output may take long.
+    return sink
+  }
+
+  /// Holds a copy of keys until it is complete, so that a failure leaves the file intact. Nil for other output.
+  private func makeSpool() -> OutputSpool? {
+    guard line.isFileRedirection, effects.onlyCopiesKeys, let replacedFile else { return nil }
+    let spool = OutputSpool(replacing: replacedFile, errors: session.console)
+    // No program runs while the output is spooled, so the command can show its progress on the terminal.
+    session.console.takeTerminalBack()
+    return spool
+  }
+
+  // MARK: Running and ending
+
+  /// `hasProgramLeft` is true if the command was cancelled because the program had exited, which is no failure.
+  private func runCommand(cancelledBy canceller: Canceller, _ body: @escaping @Sendable () async throws -> Void) async
+    -> (result: Result<Void, any Error>, hasProgramLeft: Bool)
+  {
+    let command = canceller.start { Task(executorPreference: session.node.executor) { try await body() } }
+    let result = await withTaskCancellationHandler {
+      await command.result
+    } onCancel: {
+      command.cancel()
+    }
+    return (result, command.isCancelled && !Task.isCancelled)
+  }
+
+  private func end(_ program: PipedProgram) async {
+    await withTaskCancellationHandler {
+      await program.end()
+    } onCancel: {
+      if session.conventions.survivesInterrupts || line.isFileRedirection { return }
+      // After a signal, a program such as gzip gets time to finish its output. After a lost lock, it must not continue.
+      let isLockLost = session.script.haltReason.map { $0.status != ExitStatus.interrupted } ?? false
+      program.stop(after: isLockLost ? .zero : .seconds(3))
+    }
+  }
+
+  /// Keeps the prompt from following a program's unfinished line. A full row of spaces wraps only in that case.
+  private func moveCursorToFreshRow() {
+    guard session.mode == .prompt, session.console.isTerminal, output == nil, sign.sign == .pipe,
+      let columns = Terminal.size?.columns
+    else { return }
+    session.console.writeRaw(String(repeating: " ", count: columns) + "\r")
+  }
+
+  private func checkStatus(of program: PipedProgram) async throws {
+    let status = await program.status
+    guard status != ExitStatus.success else { return }
+    // At the prompt, add no message: the program has printed its own, or its status only means "not found".
+    if session.mode == .prompt, program.startFailure == nil { throw ExitAfterReport(status: status) }
+    throw ShellError("exit status \(status)", cause: program.startFailure, status: status, at: sign)
+  }
+}
+
+extension Effects {
+  /// True for a write or a transaction. False for a program or script, which might create the output file's directory.
+  fileprivate var onlyChangesCluster: Bool {
+    let isTransaction = contains([.runsLines, .readsKeys])
+    return (writes || isTransaction) && !contains(.runsPrograms)
+  }
+
+  /// True if the output is a copy of keys rather than a log or a verdict, and so is useless unless it is complete.
+  fileprivate var onlyCopiesKeys: Bool {
+    !isDisjoint(with: [.readsKeys, .backsUp]) && isSubset(of: [.readsKeys, .backsUp, .readsFiles, .writesFiles])
+  }
+}
+
+extension Result<Void, any Error> {
+  /// True after success, or after a failure that follows the complete output, as with `diff --exit-code`.
+  fileprivate var hasCompleteOutput: Bool {
+    if case .failure(let error) = self { error is ExitAfterReport } else { true }
+  }
+}
+
+/// Sends the output of a command to a program, and its errors to the session's console.
+private final class ProgramOutput: Console.Sink {
+  private let hasExited = Atomic(false)
+  private let started = Mutex<PipedProgram?>(nil)
+  private let errors: Console
+  private let holdsErrors: Bool
+  private let start: @Sendable (_ onExit: @escaping @Sendable () -> Void) -> PipedProgram
+  private let onExit: @Sendable (_ hasUnreadOutput: Bool) -> Void
+
+  /// - Parameters:
+  ///   - holdsErrors: true if errors can wait until the program has left the terminal.
+  ///   - onExit: called when the program ends, and again, with `true`, for each output that comes later.
+  init(
+    errors: Console, holdsErrors: Bool,
+    start: @escaping @Sendable (_ onExit: @escaping @Sendable () -> Void) -> PipedProgram,
+    onExit: @escaping @Sendable (_ hasUnreadOutput: Bool) -> Void
+  ) {
+    self.errors = errors
+    self.holdsErrors = holdsErrors
+    self.start = start
+    self.onExit = onExit
+  }
+
+  var hasBegun: Bool { started.withLock { $0 != nil } }
+
+  /// The program, which is started on first use.
+  var program: PipedProgram {
+    started.withLock { started in
+      if let started { return started }
+      let program = start { [self] in
+        hasExited.store(true, ordering: .relaxed)
+        onExit(false)
+      }
+      started = program
+      return program
+    }
+  }
+
+  func write(_ bytes: [UInt8], toErrors: Bool) {
+    if toErrors {
+      let text = String(decoding: bytes, as: UTF8.self)
+      return holdsErrors ? errors.writeError(text) : errors.writeAtOnce(text)
+    }
+    if hasExited.load(ordering: .relaxed) { onExit(true) } else { program.write(bytes) }
+  }
+}
