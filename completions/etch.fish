@@ -84,7 +84,7 @@ complete -c etch -n '__etch_after' -l stay -d 'open a prompt after the script; w
 complete -c etch -n '__etch_after' -l echo -d 'print each line of a script on standard error before it runs'
 complete -c etch -n '__etch_after' -l check -d 'check a script for errors without running it or connecting to a cluster'
 complete -c etch -n '__etch_after' -l dry-run -d 'show the changes that a script would make, without making them'
-complete -c etch -n '__etch_after' -l run-let -d 'run the external programs in `let` lines even during --dry-run'
+complete -c etch -n '__etch_after' -l run-let -d 'run the external programs in `let` and `| put` lines even during --dry-run'
 complete -c etch -n '__etch_after' -l batch -d 'speed up a script by sending consecutive `put` and `del` commands in batches'
 complete -c etch -n '__etch_after' -a 'get' -d 'Reads a key, or a range of keys'
 complete -c etch -n '__etch_after' -a 'put' -d 'Writes a value to a key'

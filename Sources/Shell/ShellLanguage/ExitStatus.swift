@@ -12,6 +12,8 @@ public enum ExitStatus {
   public static let interrupted: Int32 = 5
   public static let unhealthy: Int32 = 5
   public static let io: Int32 = 6
+  /// The status that shells report for a program that could not be started.
+  public static let commandNotFound: Int32 = 127
   /// Too few or too many words, flags that exclude each other, an invalid lease or member ID. An unknown command or
   /// flag, and a flag value that cannot be read, exit with ``error``.
   public static let badArguments: Int32 = 128

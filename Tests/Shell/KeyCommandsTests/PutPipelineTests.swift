@@ -9,10 +9,12 @@ import Testing
 
 @Suite("A pipeline that ends in put", .timeLimit(.minutes(5)))
 struct PutPipelineTests {
-  private func stage() async throws -> Stage {
+  private static let modes = [Session.Mode.prompt, .script]
+
+  private func stage(_ mode: Session.Mode = .prompt) async throws -> Stage {
     let node = try EtcdNode.boot()
     _ = try await node.txn(TxnRequest([.put("/config", #"{"port":80}"#)]))
-    return try Stage(on: node, mode: .prompt, isTerminal: true)
+    return try Stage(on: node, mode: mode, isTerminal: mode == .prompt)
   }
 
   @Test("It writes the output, shows the change, and can be undone")
@@ -29,9 +31,10 @@ struct PutPipelineTests {
     "It writes nothing unless every program succeeds with a valid value",
     arguments: [
       "false", "false | echo {}", "no-such-program", "true", "echo null", "sed s/}//", "sh -c 'echo {}; exit 3'",
-    ])
-  func fails(programs: String) async throws {
-    let stage = try await stage()
+      "sh -c 'echo {}; exit $((3))' | cat",
+    ], modes)
+  func fails(programs: String, mode: Session.Mode) async throws {
+    let stage = try await stage(mode)
     let outcome = await stage.run("get /config | \(programs) | put /config")
     #expect(outcome.status != 0 && outcome.errors.contains("nothing was written"), "\(outcome)")
     #expect(try await stage.contents() == ["/config": #"{"port":80}@2"#])
@@ -50,10 +53,10 @@ struct PutPipelineTests {
     #expect(try await stage.contents() == ["/config": "theirs@3"])
   }
 
-  @Test("The names of several keys never become a value")
-  func pattern() async throws {
-    let stage = try await stage()
-    #expect(await stage.run("get /conf* | tr a-z A-Z | put /other").status != 0)
+  @Test("The names of several keys never become a value", arguments: modes)
+  func pattern(mode: Session.Mode) async throws {
+    let stage = try await stage(mode)
+    #expect(await stage.run(":set patterns on\nget /conf* | tr a-z A-Z | put /other").status != 0)
     #expect(try await stage.contents().count == 1)
   }
 
@@ -63,12 +66,96 @@ struct PutPipelineTests {
     #expect(output.contains("changed /a ***") && !output.contains("hunter2"), "\(output)")
   }
 
-  @Test("The key keeps its lease")
-  func lease() async throws {
-    let stage = try await stage()
+  @Test("The key keeps its lease", arguments: modes)
+  func lease(mode: Session.Mode) async throws {
+    let stage = try await stage(mode)
     await stage.run("put /session 1 --ttl 600\nget /session | tr 1 2 | put /session")
     let stored = try await stage.node.range(RangeRequest("/session")).kvs.first
     #expect(stored?.value == Data("2".utf8) && stored?.lease != 0)
+  }
+
+  @Test("The program gets the value in every format", arguments: ["output json", "output ndjson", "hex on"], modes)
+  func format(setting: String, mode: Session.Mode) async throws {
+    let stage = try await stage(mode)
+    await stage.run(":set \(setting)\nget /config | sed s/80/81/ | put /config")
+    #expect(try await stage.contents() == ["/config": #"{"port":81}@3"#])
+  }
+
+  @Test("A script's text tool gets a Kubernetes object as YAML")
+  func kubernetes() async throws {
+    let stage = try await stage(.script)
+    let outcome = await stage.run("put /pod \(quotedPod("web"))\nget /pod | grep name: | put /name")
+    #expect(try await stage.contents()["/name"] == "  name: web@4", "\(outcome)")
+  }
+
+  @Test(
+    "Where the prompt would ask, a script writes only with --yes",
+    arguments: [
+      ("put /k {\"id\":9007199254740993}", "sed s/993/992/", "rounded id"),
+      ("put /k 1", #"echo '{"a":'"#, "not valid JSON"),
+    ])
+  func question(seed: String, program: String, problem: String) async throws {
+    let stage = try await stage(.script)
+    let outcome = await stage.run("\(seed)\nget /k | \(program) | put /k")
+    #expect(outcome.status != 0 && outcome.errors.contains(problem), "\(outcome)")
+    #expect(try await stage.contents()["/k"]?.hasSuffix("@3") == true)
+    await stage.run("get /k | \(program) | put /k --yes")
+    #expect(try await stage.contents()["/k"]?.hasSuffix("@4") == true)
+  }
+
+  @Test(
+    "A script's modes keep their guarantees",
+    arguments: [
+      ("", "", 0, "3 ran"), ("--batch", "", 0, "3 ran"), ("--atomic", "", 0, "3 ran"),
+      ("--atomic", "get /none", 4, "1 ran"),
+      ("--readonly", "", 4, "1"), ("--check", "", 0, "1"),
+      ("--check", "get /k | put /k --if-absent --if-rev 1", 128, "1"),
+      ("--check --readonly", "", 4, "1"), ("--check --atomic", "get /k | put /k --ttl 5", 4, "1"),
+      ("--dry-run", "", 0, "1"),
+      ("--dry-run --run-let", "assert value(/k) = 3", 0, "1 ran"),
+    ])
+  func scriptModes(flags: String, lastLine: String, status: Int32, expected: String) async throws {
+    let folder = TemporaryFolder()
+    try folder.write("get /k | tee ran | tr 1 2 | put /k\nget /k | tr 2 3 | put /k\n\(lastLine)\n", to: "script")
+    let output = try await folder.bash(
+      """
+      etch --data-dir d put /k 1 --ttl 600 >/dev/null
+      etch --data-dir d \(flags) -f script >&2; status=$?
+      etch --data-dir d -c 'assert lease(/k) != 0' && echo $(etch --data-dir d get /k --print-value-only; ls ran 2>&-)
+      exit $status
+      """)
+    #expect(output.status == status && output.text == expected + "\n", "\(output)")
+  }
+
+  @Test("A program named put still gets a script's pipe, and so does a line for etcdctl")
+  func program() async throws {
+    let folder = TemporaryFolder()
+    try folder.write("#!/bin/sh\necho \"$1 $(cat)\"\n", to: "put")
+    let job = "etch --nodes 1 -c 'put /a 1'"
+    let output = try await folder.bash(
+      """
+      chmod +x put; PATH=$PATH:$PWD \(job) -c 'get /a | put x'; \(job) -v PATH="$PATH:$PWD" -c 'get /a | put y'
+      \(job) -c 'etcdctl get /a | put /b'
+      """)
+    #expect(output.status == 127 && output.text == "OK\nx 1\nOK\ny 1\nOK\n", "\(output)")
+  }
+
+  @Test("Of two scripts that edit one counter at once, one fails")
+  func counter() async throws {
+    let node = try EtcdNode.boot()
+    let folder = TemporaryFolder()
+    _ = try await node.put(PutRequest("/counter", "1"))
+    let statuses = try await withThrowingTaskGroup(of: Int32.self) { group in
+      for (own, other) in [("a", "b"), ("b", "a")] {
+        // Each program waits until the other script has read the counter too.
+        let wait = "touch \(folder.file(own)); until [ -e \(folder.file(other)) ]; do sleep 0.02; done"
+        let stage = try Stage(on: node)
+        group.addTask { await stage.run("get /counter | sh -c '\(wait); expr $(cat) + 1' | put /counter").status }
+      }
+      return try await group.reduce(into: []) { $0.append($1) }
+    }
+    let stored = try await node.range(RangeRequest("/counter")).kvs[0]
+    #expect(statuses.sorted() == [0, 4] && stored.value == Data("2".utf8) && stored.version == 2)
   }
 
   @Test("put says whether it has created or changed a key")

@@ -157,7 +157,7 @@ struct RunbookTests {
     arguments: [
       ("ls -la /d", "a b"), ("cat /d/a", "a b"), ("rm -rf /d", ""), ("rm /d/a /d/b", ""),
       ("del /d/a; put /d/c 1", "b c"),
-      ("NAME=value", "a b"), ("get /d/a | tr 1 2 | put /d/c", "a b c"),
+      ("NAME=value", "a b"), ("cat /d/a | tr 1 2 | put /d/c", "a b c"),
     ])
   func promptSpelling(line: String, names: String) async throws {
     let seed = "put /d/a 1\nput /d/b 1\n"

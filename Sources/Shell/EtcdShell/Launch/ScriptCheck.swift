@@ -107,8 +107,9 @@ struct ScriptCheck {
     let effects = parsed.effects
     let skippedSteps = session.script.skippedSteps  // The earlier commands, whose files were never written.
     defer { for layer in layers { session.script.skippedSteps.add(layer, session.variables) } }
-    let isAssigned = layers.dropLast().contains { $0.command.syntax == .assignment }
+    let isAssigned = layers.dropLast().contains { $0.command.syntax == .assignment || $0.storesPipeline }
     for layer in layers { try Guards(of: session).checkForm(of: layer, isCaptured: isAssigned) }
+    if outer.storesPipeline { try checkArguments(of: outer) }
     // A file can't be checked if an earlier line may create it, its name may have a placeholder, or it may be a pipe.
     let files = layers.flatMap(\.filesToRead)
     let isFileUnknown =
@@ -140,14 +141,18 @@ struct ScriptCheck {
       } catch is ExitAfterReport {}
       return
     }
-    let invocation = Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: etcd)
-    try invocation.checkFormat()
-    try invocation.checkOptions()
-    if effects.writes { try Guards(of: session).checkKeys(of: parsed, mayWrite: true) }
+    try checkArguments(of: parsed)
     if effects.contains(.readsInput), input == nil, let data = try? await session.input.data(), data.scriptName != nil {
       // The rest of the script is the command's data.
       while try await data.nextLine(prompt: "") != nil {}
     }
+  }
+
+  private func checkArguments(of parsed: CommandTable.Parsed) throws {
+    let invocation = Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: etcd)
+    try invocation.checkFormat()
+    try invocation.checkOptions()
+    if parsed.effects.writes { try Guards(of: session).checkKeys(of: parsed, mayWrite: true) }
   }
 }
 

@@ -17,10 +17,15 @@ extension Invocation {
 
   /// Asks for confirmation before a put of a value that is probably a mistake.
   func confirmValue(of put: PutRequest) async throws {
-    guard asksForConfirmation, !put.ignoreValue else { return }
-    var problem = Registry.contains(put.key) ? await harm(of: put.value, at: put.key) : nil
-    if problem == nil { problem = await jsonProblem(of: put) }
-    if let problem { try await confirm("\(problem); write it anyway?") }
+    guard asksForConfirmation, let problem = await problem(withValueOf: put) else { return }
+    try await confirm("\(problem); write it anyway?")
+  }
+
+  /// Says why the value is probably a mistake; nil if it isn't.
+  func problem(withValueOf put: PutRequest) async -> String? {
+    if put.ignoreValue { return nil }
+    if Registry.contains(put.key), let harm = await harm(of: put.value, at: put.key) { return harm }
+    return await jsonProblem(of: put)
   }
 
   /// Describes the syntax error in a value that seems to be meant as JSON. A value that merely has brackets or an

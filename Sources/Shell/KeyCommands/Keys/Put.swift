@@ -1,5 +1,7 @@
 import EtcdAPI
+import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 extension Command {
@@ -21,39 +23,61 @@ extension Command {
       Write an empty value as ''. If a value begins with a dash, type -- before it so that it is not read as a flag.
       The prompt asks for confirmation before it writes JSON that has a syntax error.
 
-      At the prompt, put can end a pipeline, as in `get /app | jq .port=81 | put /app`. It writes only if every program
-      succeeds and the key has not changed meanwhile. As with `edit`, the key keeps its lease and its JSON spacing.
+      put can end a pipeline, as in `get /app | jq .port=81 | put /app`. It writes only if every program succeeds and
+      the key has not changed meanwhile. As with `edit`, the key keeps its lease and its JSON spacing.
       """,
     examples: [
       "put /app/port 8080", "put /app/lock me --ttl 30s", "put /app/once 1 --if-absent",
       "put /app/motd <<EOF\ntwo\nlines\nEOF",
     ], effects: [.writesKeys, .readsInput],
-    // With a value or --ignore-value, standard input is not read.
-    except: { .readsInput.when($0.words.count > 1 || $0.flags[PutFlags.ignoresValue]) },
+    // With a value, a pipeline or --ignore-value, standard input is not read.
+    except: { .readsInput.when($0.words.count > 1 || $0.storesPipeline || $0.flags[PutFlags.ignoresValue]) },
     output: .plain, arityMessage: "put command needs 1 argument and input from stdin or 2 arguments",
     plainWrite: batchedPut, options: PutOptions.self
   ) { options, invocation in
-    if invocation.isTypedAtPrompt { return try await PromptPut(options: options, invocation: invocation).run() }
+    if invocation.inner != nil { return try await PipedPut(options: options, invocation: invocation).run() }
     let request = try await options.request(for: invocation)
-    switch try await invocation.put(request, when: options.writeCondition, leasedFor: options.timeToLive) {
-    case .done(let response): try await invocation.show(.put(response))
-    case .refused(let current, let revision): throw invocation.error(forUnmet: options.condition, current, at: revision)
-    case nil: break  // A dry run has shown the change.
+    if let refusal = try await options.send(request, when: options.writeCondition, for: invocation) {
+      throw refusal.error
     }
   }
 
   /// The operation for `--batch`; nil if the line has to run by itself.
   private static func batchedPut(_ invocation: Invocation) async throws -> RequestOp? {
-    if PutFlags.notInTransactions.contains(where: invocation.flags.isGiven) { return nil }
+    if invocation.inner != nil || PutFlags.notInTransactions.contains(where: invocation.flags.isGiven) { return nil }
     let request = try await PutOptions(invocation).request(for: invocation)
     try await invocation.warnIfKubernetesWouldDelete(in: request)
     return .with { $0.requestPut = request }
   }
 }
 
+extension PutOptions {
+  /// Sends the put, and prints its result. If the condition doesn't hold, returns the key's state and the error.
+  @inline(__always)  // Spares each of a script's puts an async call.
+  func send(_ request: PutRequest, when writeCondition: WriteCondition?, for invocation: Invocation) async throws
+    -> (current: KeyValue?, error: ShellError)?
+  {
+    var request = request
+    let isTyped = invocation.isTypedAtPrompt
+    // The prompt says what has changed, so it needs the previous value.
+    if isTyped, !invocation[DryRun.flag] { request.prevKv = true }
+    switch try await invocation.put(request, when: writeCondition, leasedFor: timeToLive) {
+    case .done(let response) where isTyped:
+      try await PromptPut(options: self, invocation: invocation).show(response, to: request)
+    case .done(let response): try await invocation.show(.put(response))
+    case .refused(let current, let revision):
+      return (current, invocation.error(forUnmet: condition, current, at: revision))
+    case nil: break  // A dry run has shown the change.
+    }
+    return nil
+  }
+}
+
 extension Invocation {
   /// The error for a failed `--if-absent` or `--if-rev`. `current` is the key at `revision`; nil if it was missing.
-  func error(forUnmet condition: PutOptions.Condition, _ current: KeyValue?, at revision: Int64) -> ShellError {
+  fileprivate func error(forUnmet condition: PutOptions.Condition, _ current: KeyValue?, at revision: Int64)
+    -> ShellError
+  {
     let key = words[0]
     guard case .ifRevision(let expected) = condition else {
       return V2Error.keyAlreadyExists(key.data).error(at: revision, word: key)

@@ -95,11 +95,11 @@ package struct Invocation: Arguments, Sendable {
     }
   }
 
-  /// The text after `|`, if the line was typed at the prompt and was not written for etcdctl.
+  /// The text after `|`, if the line was typed at the prompt or ends in `put`, and was not written for etcdctl.
   package var typedPipeline: String? {
-    guard let output = redirection?.output, output.sign.sign == .pipe, session.isTypedAtPrompt, audience.isPipe else {
-      return nil
-    }
+    guard let output = redirection?.output, output.sign.sign == .pipe, audience.isPipe,
+      session.isTypedAtPrompt || session.settings.isPipelineStored
+    else { return nil }
     return output.line.text
   }
 

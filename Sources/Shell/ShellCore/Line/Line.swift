@@ -62,6 +62,23 @@ package struct Line: Sendable {
     isVariableMissing = false
   }
 
+  /// The line `whole`, in which `put` runs `source` to get its value.
+  init(_ whole: Line, as put: Line, readingFrom source: Line) {
+    command = put.command.flatMap { parsed in
+      source.command.map { inner in
+        var parsed = parsed
+        parsed.inner = inner
+        return parsed
+      }
+    }
+    statement = whole.statement
+    words = whole.words
+    tailWordCount = whole.tailWordCount
+    assignedName = nil
+    warnings = source.warnings + put.warnings
+    isVariableMissing = put.isVariableMissing
+  }
+
   /// True if the line has an error, or a warning that stops it when a person types it.
   package var isRejectedAtPrompt: Bool {
     (try? command.get()) == nil || warnings.contains { $0.refusal == .strictOrTyped }

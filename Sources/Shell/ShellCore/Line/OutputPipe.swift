@@ -60,7 +60,10 @@ struct OutputPipe: Sendable {
   private var replacedFile: String? { line.files(with: session.variables, onlyReplaced: true).last }
 
   private var destination: Console.Destination {
-    .redirection(replacedFile: replacedFile, isPlain: output?.isPlain == true && session.settings.isStrict)
+    let settings = session.settings
+    // Outside strict mode, the programs in a `let` get the session's format, because existing scripts parse it.
+    let ignoresFormat = settings.isStrict || settings.isPipelineStored
+    return .redirection(replacedFile: replacedFile, isPlain: output?.isPlain == true && ignoresFormat)
   }
 
   private func makeSink(running text: String, with variables: [(String, String)], cancelling canceller: Canceller)
@@ -128,8 +131,11 @@ struct OutputPipe: Sendable {
   private func checkStatus(of program: PipedProgram) async throws {
     let status = await program.status
     guard status != ExitStatus.success else { return }
-    // At the prompt, add no message: the program has printed its own, or its status only means "not found".
-    if session.mode == .prompt, program.startFailure == nil { throw ExitAfterReport(status: status) }
+    // At the prompt, add no message: the program has printed its own, or its status only means "not found". A `put`
+    // that stores the pipeline has a message of its own.
+    if session.mode == .prompt || session.settings.isPipelineStored, program.startFailure == nil {
+      throw ExitAfterReport(status: status)
+    }
     throw ShellError("exit status \(status)", cause: program.startFailure, status: status, at: sign)
   }
 }

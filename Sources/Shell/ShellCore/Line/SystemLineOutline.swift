@@ -27,13 +27,14 @@ struct SystemLineOutline: Sendable {
     var quote: UInt8?
     var targetStart: Int?  // The position after a `>` whose file name has not ended yet.
     // Stop looking for pipes at `case`, `((`, `[[`, a function or a here-document, which would need a real parser.
-    let unsupportedStart = text.firstMatch(of: /(^|[\s;(])case\s|\(\(|\(\s*\)|<<|\[\[/).map {
-      text.utf8[..<$0.range.lowerBound].count
-    }
+    let unsupported = text.matches(of: /(^|[\s;(])case\s|\(\(|\(\s*\)|<<|\[\[/)
+    let unsupportedStarts = Set(unsupported.map { text.utf8[..<$0.range.lowerBound].count })
+    var isUnsupported = false
     var isEscaped = false
     var isFirstList = true
     for (index, byte) in bytes.enumerated() {
       let previousByte = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
+      if quote == nil, unsupportedStarts.contains(index) { isUnsupported = true }
       if isEscaped || (byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'")) {
         isEscaped.toggle()
       } else if quote != nil {
@@ -51,7 +52,7 @@ struct SystemLineOutline: Sendable {
         }
         if byte == UInt8(ascii: ">") { targetStart = index + 1 }
         if byte == UInt8(ascii: "\n") { return }
-        if let unsupportedStart, index >= unsupportedStart { continue }
+        if isUnsupported { continue }
         if byte == UInt8(ascii: "(") {
           levels.append(
             Level(listStart: index + 1, commandStart: index + 1, isTested: levels[levels.count - 1].isTested))

@@ -17,7 +17,9 @@ extension Runbook {
   /// Classifies a script's statement, and parses the command that it stands for.
   package func read(_ statement: Statement) -> (line: Line, kind: LineKind) {
     let kind = LineKind(statement, session.table, session.settings, exported: session.script.exported)
-    return (session.line(kind.pasted?.statement ?? statement), kind)
+    let line = session.line(kind.pasted?.statement ?? statement)
+    guard case .own = kind else { return (line, kind) }
+    return (session.lineStoringPipeline(line) ?? line, kind)
   }
 
   /// Like ``check(_:of:)``, but also points out etch's own lines if they may have been meant for Bash.

@@ -31,18 +31,7 @@ extension Session {
     try await run(line(statement), on: output)
   }
 
-  /// Runs a typed `put` that takes its value from another command and its pipeline.
-  package func run(_ put: Statement, readingFrom source: Statement) async throws {
-    let line = line(put)
-    beginUndoGroup(for: line)
-    var parsed = try review(line)
-    parsed.inner = try review(self.line(source))
-    change { $0.isPipelineStored = true }
-    defer { change { $0.isPipelineStored = false } }
-    try await run(parsed)
-  }
-
-  func run(_ line: Line, on output: Console?) async throws {
+  package func run(_ line: Line, on output: Console?) async throws {
     if isTypedAtPrompt { beginUndoGroup(for: line) }
     do {
       try await run(try review(line), on: output)

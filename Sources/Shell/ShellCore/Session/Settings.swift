@@ -56,7 +56,7 @@ package struct Settings: Sendable {
   /// Shows output in a pager if it doesn't fit on the screen.
   var isPaging = true
   /// True while `put` reads its value from a pipeline.
-  package internal(set) var isPipelineStored = false
+  package var isPipelineStored = false
   /// The names defined by `alias`. The first word of each value is a command.
   package var aliases: [String: [Word]] = [:]
   /// The names defined by `context`.

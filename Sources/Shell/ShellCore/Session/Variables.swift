@@ -3,6 +3,7 @@ import Platform
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellTerminal
 
 /// A session's variables, which are set with `-v` or `let`.
 package struct Variables: Sendable {
@@ -116,6 +117,11 @@ package struct Variables: Sendable {
       }
     }
     return environment
+  }
+
+  /// True if the system shell would find the program. A variable named PATH replaces the environment's.
+  func findsProgram(_ name: String) -> Bool {
+    ChildProcess.isInstalled(name, path: values["PATH"].map { String(decoding: $0, as: UTF8.self) })
   }
 
   /// True if the line has `$NAME`, `${NAME…}` or `${#NAME}`.

@@ -125,8 +125,8 @@ struct PromptInterpreter: Sendable {
   }
 
   private func execute(_ command: Translation) async throws {
-    guard let (source, put) = command.pipedPut else { return try await session.run(command.statement) }
-    try await session.run(put, readingFrom: source)
+    let line = session.line(command.statement)
+    try await session.run(session.lineStoringPipeline(line) ?? line, on: nil)
   }
 
   /// Returns the listing that a kubectl user means by `get pods` or `get members`. Called if there is no such key.
@@ -162,11 +162,9 @@ struct PromptInterpreter: Sendable {
   /// Refuses a line that would pass one of etch's commands, or a second client, to the system shell.
   private func refuseMisplacedCommands(in command: Translation) throws(ShellError) {
     if command.pasted != nil { try runbook.refuseSecondClient(in: command.layers) }
-    var layers = command.layers
-    // etch itself runs `SOURCE | put KEY`, so check only SOURCE. A `put` with a value would ignore the pipe.
-    if let (source, put) = command.pipedPut, try session.line(put).command.get().words.count == 1 {
-      layers = try session.line(source).command.get().layers
-    }
+    // etch itself runs the `put` in `SOURCE | put KEY`, so that only the programs of SOURCE remain to be checked.
+    let layers =
+      try session.lineStoringPipeline(session.line(command.statement))?.command.get().layers ?? command.layers
     for text in layers.compactMap({ $0.redirection?.systemText }) {
       if let misplaced = MisplacedCommand(in: text, session.table, session.settings) { throw misplaced.error }
     }

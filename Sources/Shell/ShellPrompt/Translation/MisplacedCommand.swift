@@ -6,6 +6,8 @@ struct MisplacedCommand {
   private let name: String
   private let readsPipe: Bool
 
+  static let remedyForPut = "end the line with ` | put KEY`, without a value, as in `get KEY | jq .port=81 | put KEY`"
+
   /// These mean the same in etch and in the system shell.
   private static let equivalents: Set = ["echo", "sleep", "clear"]
   /// After a pipe, these can only mean the system's programs.
@@ -44,7 +46,7 @@ struct MisplacedCommand {
     let systemProgram = "for a system program of that name, put `env` before it"
     guard readsPipe else { return "enter `\(name)` on its own line; \(systemProgram)" }
     switch name {
-    case "put", "set": return "end the line with ` | put KEY`, without a value, as in `get KEY | jq .port=81 | put KEY`"
+    case "put", "set": return Self.remedyForPut
     case "import": return "end the pipeline with `> FILE`, and then run `import FILE`"
     case "rm", "del": return "delete keys with a pattern, as in `rm /tmp/lock*`; \(systemProgram)"
     default: return "store the output with `let NAME = COMMAND`, and pass $NAME to `\(name)`; \(systemProgram)"

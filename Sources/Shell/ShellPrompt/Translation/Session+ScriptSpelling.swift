@@ -11,6 +11,8 @@ extension Session {
       advised.remedy = "only the prompt accepts this spelling; in a script, write it like this"
       advised.usage = nil
       advised.commands = lines.map { "\(syntax: $0)" }
+    } else if line.pipedPut != nil, lineStoringPipeline(line) == nil, error.status == ExitStatus.commandNotFound {
+      advised.remedy = MisplacedCommand.remedyForPut
     } else if error.status == ExitStatus.conditionFailed, !settings.expandsPatterns, error.remedy == nil,
       error.commands.isEmpty, readsDirectoryOrRevision(line)
     {
@@ -31,14 +33,12 @@ extension Session {
   private func scriptLines(for line: Line, failedWith error: ShellError) -> [String]? {
     let commands = translator.translate(line.statement)
     guard commands.allSatisfy(\.isValid) else { return nil }
-    if commands.count == 1, let (source, put) = commands[0].pipedPut {
-      return ["let value = \(source.text)", "\(put.text) $value"]
-    }
     let lines = commands.flatMap(\.onePerName)
     // A different spelling only helps if the line failed to parse or had bad arguments.
     let isMisspelled = (try? line.command.get()) == nil || error.status == ExitStatus.badArguments
     let isAccepted = lines.allSatisfy { statement in
-      (try? Guards(of: self).checkAllowed(self.line(statement).command.get())) != nil
+      let line = Runbook(in: self).read(statement).line
+      return (try? Guards(of: self).checkAllowed(line.command.get())) != nil
     }
     return isMisspelled && isAccepted && lines != [line.statement] ? lines.map(\.text) : nil
   }

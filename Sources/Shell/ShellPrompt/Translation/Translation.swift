@@ -21,24 +21,7 @@ struct Translation {
   /// True if the typed words leave no doubt about what they change, so the user need not approve the translation.
   var isCertain = false
 
-  /// Splits `get K | jq … | put K` into `get K | jq …` and `put K`. Nil if the line is not a read piped into `put`.
-  /// A statement's `tail` starts at its first pipe or redirection, and a word's `sign` is the operator that it spells.
-  var pipedPut: (source: Statement, put: Statement)? {
-    guard layers.count == 1, layers[0].command.effects == .readsKeys, var tail = statement.tail, tail.kind == .pipe,
-      let lastPipe = statement.words.lastIndex(where: { $0.sign != nil }), statement.words[lastPipe].sign == .pipe
-    else { return nil }
-    let put = Array(statement.words[(lastPipe + 1)...])
-    let pipeByte = UInt8(ascii: "|")
-    guard put.first?.isKeyword("put") == true, !put.contains(where: { $0.bytes.contains(pipeByte) }) else { return nil }
-    var source = Statement(words: Array(statement.words[..<lastPipe]))
-    let hasProgramBeforePut = lastPipe > tail.index
-    if hasProgramBeforePut, let end = tail.text.lastIndex(of: pipeByte) {
-      tail.text.removeSubrange(end...)
-      source.tail = tail
-    }
-    return (source, Statement(words: put))
-  }
-
+  var pipedPut: (source: Statement, put: Statement)? { line.pipedPut }
   var pasted: PastedCommand? { kind.pasted }
   var statement: Statement { line.statement }
   /// The typed command without a pasted program name and connection flags.

@@ -12,9 +12,9 @@ extension ChildProcess {
   }
 
   /// True if the program exists, in PATH or at this path.
-  package static func isInstalled(_ program: String) -> Bool {
+  package static func isInstalled(_ program: String, path: String? = nil) -> Bool {
     if program.contains("/") { return access(program, X_OK) == 0 }
-    let directories = getenv("PATH").map { String(cString: $0) } ?? ""
+    let directories = path ?? getenv("PATH").map { String(cString: $0) } ?? ""
     return directories.split(separator: ":").contains { access("\($0)/\(program)", X_OK) == 0 }
   }
 

@@ -12,8 +12,6 @@ package final class PipedProgram: Sendable {
   private let input: Int32?
   /// Writes block until the program reads, so they run on a separate queue.
   private let queue = DispatchQueue(label: "etch.pipe")
-  /// The status that shells report for a program that could not be started.
-  private static let commandNotFound: Int32 = 127
 
   /// Makes `less` exit on Ctrl-C (-K) and say how to quit (-Ps, whose text ends at `$`). The user's own options come
   /// last, so they take precedence. Without any, git's -FRX shows colours and leaves the text on the screen.
@@ -49,7 +47,7 @@ package final class PipedProgram: Sendable {
     exitStatus = Task { [child] in
       let status = await child?.wait()
       onExit()
-      return status ?? Self.commandNotFound
+      return status ?? ExitStatus.commandNotFound
     }
   }
 
