@@ -8,6 +8,8 @@ public struct Statement: Sendable, Equatable {
   public var tail: Tail?
   /// True if a comment follows whose `#` has no space after it, as in `put /color #ff0000`.
   public var hasGluedComment = false
+  /// True if the prompt has joined lines after a ``trailingOperator``.
+  public var isJoined = false
 
   public init(words: [Word], isBackground: Bool = false, line: Int = 1, tail: Tail? = nil) {
     self.words = words

@@ -80,6 +80,7 @@ public struct Tokenizer {
   private var tailCountAtWordEnd = 0
   /// True between a line that ends in an operator and the next word. In the tail's text, this gap becomes one space.
   private var isAfterTrailingOperator = false
+  private var isJoined = false  // See `Statement.isJoined`.
   private var isAfterLineContinuation = false
   private var hasGluedComment = false  // See `Statement.hasGluedComment`.
   /// True between a `#` after words and the next byte, which may come in a later piece of input.
@@ -101,6 +102,8 @@ public struct Tokenizer {
   public var continuation: Continuation?
   /// The index in `words` of a `!` that counts as an ordinary word for now, because a space followed it.
   private var spacedSystemLineIndex: Int?
+  /// The state of a system line that backslashes have continued, and the number of bytes that it has read.
+  private var continuedSystemLine: (ending: SystemLineEnding, count: Int)?
 
   /// The size limit. A longer statement is a mistake, such as an unclosed quote; etcd refuses requests over 1.5 MiB.
   public static let statementLimit = SizeLimit.standard.bytes
@@ -366,7 +369,7 @@ public struct Tokenizer {
         guard end < input.count else { return nil }
         position += 1
         startLine(position, &lineStart)
-        return takeSystemLine()
+        if !continueSystemLine() { return takeSystemLine() }
       }
     }
     return nil
@@ -385,11 +388,12 @@ public struct Tokenizer {
       if extent.spansLines || !extent.literal.isEmpty { throw refuseJSON(isClosed: false) }
       if let ended = try rereadAsWords() { return ended }
     }
+    if case .systemLine = mode, consumedOfLine > 0, !continueSystemLine() { return takeSystemLine() }
     if isCutAfterBackslash {
       throw .badArguments(
         "the last line ends with a backslash, but no continuation line follows",
         cause: "the input may have been truncated",
-        at: words.first)
+        at: words.first ?? Word([], line: wordStart.line, column: wordStart.column))
     }
     switch mode {
     case .single, .ansi, .ansiEscape, .ansiNumber, .double, .doubleEscape, .escapedReturn(isQuoted: true):
@@ -468,7 +472,11 @@ public struct Tokenizer {
 
   /// True if the input ends right after a line continuation. Only then can a bare word be open at a line's start.
   private var isCutAfterBackslash: Bool {
-    if case .bare = mode { consumedOfLine == 0 } else { isAfterLineContinuation && !words.isEmpty }
+    switch mode {
+    case .bare: consumedOfLine == 0
+    case .systemLine: continuedSystemLine?.count == current.count
+    default: isAfterLineContinuation && !words.isEmpty
+    }
   }
 
   /// What a `!` would mean at the start of the next word.
@@ -578,6 +586,7 @@ public struct Tokenizer {
     guard isContinued else { return takeStatement() }
     if let text = tail?.text.prefix(tailCountAtWordEnd) { tail?.text = text.isEmpty ? [] : text + [UInt8(ascii: " ")] }
     isAfterTrailingOperator = true
+    isJoined = true
     mode = .gap
     return nil
   }
@@ -590,6 +599,7 @@ public struct Tokenizer {
   mutating func takeStatement() -> Statement {
     var statement = Statement(words: words, line: statementLine, tail: tail)
     statement.hasGluedComment = hasGluedComment
+    statement.isJoined = isJoined
     if let text = tail?.text { statement.tail?.text = Self.withLineFeeds(text) }
     if words.count > 1, let last = words.last, last.origin == .bare, last.bytes == [UInt8(ascii: "&")] {
       statement.words.removeLast()
@@ -600,8 +610,21 @@ public struct Tokenizer {
     return statement
   }
 
+  /// Ends a line of the system shell's text. If that shell would read on, removes the final backslash and returns true.
+  private mutating func continueSystemLine() -> Bool {
+    var (ending, count) = continuedSystemLine.take() ?? (SystemLineEnding(), 0)
+    if current.count > count, current.last == UInt8(ascii: "\r") { current.removeLast() }
+    ending.read(current[count...])
+    guard ending.isEscaping else { return false }
+    ending.read([UInt8(ascii: "\n")])
+    current.removeLast()
+    count = current.count
+    continuedSystemLine = (ending, count)
+    mode = .systemLine(mustBeAttached: false)
+    return true
+  }
+
   private mutating func takeSystemLine() -> Statement {
-    if current.last == UInt8(ascii: "\r") { current.removeLast() }
     if !words.isEmpty, let line = Self.unquotedCommand(current) { current = line }
     words.append(Word("!", line: wordStart.line, column: wordStart.column))
     if current.contains(where: { $0 != UInt8(ascii: " ") && $0 != UInt8(ascii: "\t") }) {
@@ -626,6 +649,8 @@ public struct Tokenizer {
 
   mutating func reset() {
     spacedSystemLineIndex = nil
+    continuedSystemLine = nil
+    isJoined = false
     words = []
     current = []
     variables = VariableParts()

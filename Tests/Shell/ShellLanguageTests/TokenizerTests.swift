@@ -76,7 +76,7 @@ struct TokenizerTests {
     ("put a <<EOF\nEOF\n", [["put", "a", ""]]),
     ("put a b\r\nget a\r\n", [["put", "a", "b"], ["get", "a"]]),
     ("!ls 'a | wc # -l &\nget !a\n  !\n", [["!", "ls 'a | wc # -l &"], ["get", "!a"], ["!"]]),
-    ("!ls \\\r\n!x", [["!", "ls \\"], ["!", "x"]]),
+    ("!ls \\\r\n!x", [["!", "ls !x"]]),
     ("put a <<EOF\r\nx\r\nEOF\r\n", [["put", "a", "x\n"]]),
     ("put a <<EOF\r\nx\r\nEOF\r", [["put", "a", "x\n"]]),
     ("put a\rb c\r", [["put", "a\rb", "c\r"]]),

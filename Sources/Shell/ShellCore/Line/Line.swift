@@ -18,6 +18,10 @@ package struct Line: Sendable {
   /// The variable that the line sets, even if its command has an error.
   package let assignedName: String?
   package let warnings: [Warning]
+  /// Messages that only inform.
+  let notes: [Warning]
+  /// The word with the `&&`, `||` or `|` for which the line is refused; otherwise nil.
+  let refusedOperator: Word?
   private let isVariableMissing: Bool
   /// The words with the alias and the variables replaced, as far as they were read.
   let words: [Word]
@@ -41,6 +45,8 @@ package struct Line: Sendable {
     isVariableMissing = reader.isVariableMissing
     assignedName = reader.assignedName
     warnings = reader.warnings
+    notes = reader.notes
+    refusedOperator = reader.refusedOperator
     words = reader.words
   }
 
@@ -59,6 +65,8 @@ package struct Line: Sendable {
     tailWordCount = 0
     assignedName = nil
     warnings = []
+    notes = []
+    refusedOperator = nil
     isVariableMissing = false
   }
 
@@ -76,12 +84,20 @@ package struct Line: Sendable {
     tailWordCount = whole.tailWordCount
     assignedName = nil
     warnings = source.warnings + put.warnings
+    notes = source.notes + put.notes
+    refusedOperator = put.refusedOperator ?? source.refusedOperator
     isVariableMissing = put.isVariableMissing
   }
 
   /// True if the line has an error, or a warning that stops it when a person types it.
   package var isRejectedAtPrompt: Bool {
     (try? command.get()) == nil || warnings.contains { $0.refusal == .strictOrTyped }
+  }
+
+  /// True if a Unix shell would take the next line for the rest of this one.
+  var endsInOperator: Bool {
+    guard let refusedOperator, let last = statement.words.last else { return statement.trailingOperator != nil }
+    return refusedOperator.hasPosition(of: last) || statement.trailingOperator != nil
   }
 
   /// True if the error doesn't depend on any variable's value: it comes from an unset variable or a syntax warning.

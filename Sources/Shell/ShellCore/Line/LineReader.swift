@@ -8,7 +8,7 @@ struct LineReader {
   let table: CommandTable
   let settings: Settings
   private(set) var variables: Variables
-  private let statement: Statement
+  let statement: Statement
   private(set) var words: [Word]
   /// The number of leading words whose variables have been replaced.
   private var expandedCount = 0
@@ -16,6 +16,8 @@ struct LineReader {
   private(set) var assignedName: String?
   private(set) var isVariableMissing = false
   var warnings: [Warning] = []
+  var notes: [Warning] = []
+  var refusedOperator: Word?
 
   /// Wrappers are parsed recursively, so unlimited nesting could overflow the stack.
   private static let depthLimit = 64
@@ -87,16 +89,8 @@ struct LineReader {
     var parsed = try table.parse(words[head.end..<end], after: head)
     lint(parsed, words[start..<end])
     if end < words.count { parsed.redirection = try redirection(at: end) }
-    try refuseTrailingOperator(after: parsed)
+    try checkSeparators(in: parsed)
     return parsed
-  }
-
-  private mutating func refuseTrailingOperator(after parsed: CommandTable.Parsed) throws(ShellError) {
-    let last = words[words.count - 1]
-    guard last.joinsCommands, parsed.redirection != nil || !table.takesAsText(last, in: parsed) else { return }
-    // Drop the warning that the operator is treated as text, which would contradict the error.
-    warnings.removeAll { $0.problem.line == last.line && $0.problem.column == last.column }
-    throw .trailingOperator(last)
   }
 
   // MARK: Wrappers

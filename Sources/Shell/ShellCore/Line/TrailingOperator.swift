@@ -30,11 +30,3 @@ extension CommandTable {
     }
   }
 }
-
-extension ShellError {
-  static func trailingOperator(_ word: Word) -> ShellError {
-    let fix = word.sign == .pipe ? "write the whole pipeline on one line" : "write each command on its own line"
-    return .badArguments(
-      "a line cannot end with \(word.text)", remedy: "\(fix); if `\(word.text)` is meant as a name, quote it", at: word)
-  }
-}

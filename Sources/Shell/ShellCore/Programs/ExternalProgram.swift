@@ -28,7 +28,7 @@ extension CommandTable.Parsed {
   /// The external programs that this command runs or pipes to. Those of an inner command, as in `time`, are left out.
   package var externalPrograms: [ExternalProgram] {
     var programs: [ExternalProgram] = []
-    if effects.contains(.runsPrograms), let start = startOfProgram {
+    if let start = startOfProgram {
       let text = words.dropFirst(start).map(\.text).joined(separator: " ")
       programs.append(ExternalProgram(text: text, readsOutput: false))
     }
@@ -38,7 +38,12 @@ extension CommandTable.Parsed {
     return programs
   }
 
-  private var startOfProgram: Int? {
+  /// The line that the system shell runs for `!`, a pipe or a redirection; nil if there is none.
+  var systemText: String? { command.runsSystemLine ? words.first?.text : redirection?.systemText }
+
+  /// The position of a program's name among the words; nil if the command runs no program.
+  var startOfProgram: Int? {
+    guard effects.contains(.runsPrograms) else { return nil }
     if command.syntax == .programAfterDashes { return wordsBeforeDashes }
     return command.parameters.firstIndex { $0.kind == .text }
   }

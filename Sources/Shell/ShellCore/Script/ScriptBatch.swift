@@ -28,7 +28,7 @@ struct ScriptBatch {
     let position = session.position
     let settings = position.settings
     let viewpoint = position.viewpoint
-    guard !settings.showsTiming, line.warnings.isEmpty,
+    guard !settings.showsTiming, line.warnings.isEmpty, line.notes.isEmpty,
       case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
       parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }

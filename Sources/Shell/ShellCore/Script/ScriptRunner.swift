@@ -94,7 +94,7 @@ package struct ScriptRunner {
     if !batch.isEmpty { await send(&batch, &outcome) }
     guard !outcome.isOver, begin(statement, &outcome) else { return }
     echo(statement)
-    let isContinued = interpreter == nil && statement.trailingOperator != nil
+    let isContinued = interpreter == nil && line.endsInOperator
     do {
       if interpreter == nil, try await !runbook.admit(line, of: kind) { return end(statement, with: nil, &outcome) }
     } catch {
@@ -107,9 +107,9 @@ package struct ScriptRunner {
 
   /// Skips a statement that continues a refused line, as after a trailing `&&`.
   private func skip(continuation statement: Statement, _ runbook: inout Runbook, _ outcome: inout Outcome) {
-    outcome.skipsNextLine = statement.trailingOperator != nil
-    guard begin(statement, &outcome) else { return }
     let line = runbook.read(statement).line
+    outcome.skipsNextLine = line.endsInOperator
+    guard begin(statement, &outcome) else { return }
     runbook.recordBlock(openedBy: line)
     var error = ShellError.badArguments("this line was skipped because it continues a refused line")
     // Stop the script if the skipped command is `exit`, or if the next lines may be its input.

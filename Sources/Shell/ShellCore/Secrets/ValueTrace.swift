@@ -100,8 +100,7 @@ extension Invocation {
   /// Runs the command inside a wrapper, and collects the sources of its output.
   package func runInner(on output: Console, tracedBy trace: ValueTrace) async throws {
     for parsed in inner?.layers ?? [] {
-      let systemLine = parsed.command.runsSystemLine ? parsed.words.first?.text : parsed.redirection?.systemText
-      var variables = systemLine.map(session.variables.tracedValues) ?? []
+      var variables = parsed.systemText.map(session.variables.tracedValues) ?? []
       let printsArguments = parsed.command.syntax == .literal || parsed.command.syntax == .quotation
       if printsArguments || parsed.effects.contains(.runsPrograms) {
         variables += parsed.words.flatMap(\.tracedValues)

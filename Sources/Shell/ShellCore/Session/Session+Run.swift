@@ -24,6 +24,7 @@ extension Session {
   package func review(_ line: Line) throws(ShellError) -> CommandTable.Parsed {
     if line.assignedName != nil { changeVariables { $0.areInUse = true } }
     for warning in line.warnings { try warn(warning) }
+    for note in line.notes { self.note(note) }
     return try line.command.get()
   }
 

@@ -176,8 +176,8 @@ package final class Session: Sendable {
   }
 
   // Every line reads these settings, so they have accessors that avoid copying the whole struct.
-  var format: OutputFormat { state.withLock { $0.settings.format } }
-  var isHex: Bool { state.withLock { $0.settings.isHex } }
+  package var format: OutputFormat { state.withLock { $0.settings.format } }
+  package var isHex: Bool { state.withLock { $0.settings.isHex } }
   var showsFrames: Bool { state.withLock { $0.settings.showsFrames } }
   var hasAliases: Bool { state.withLock { !$0.settings.aliases.isEmpty } }
 

@@ -1,0 +1,64 @@
+/// Follows the quotes and the comment in a line for the system shell, to tell whether that shell would read another line.
+public struct SystemLineEnding {
+  /// The open quotes and parentheses, innermost last. `"$(` begins a new context, in which quotes nest.
+  private var openings: [UInt8] = []
+  private var previous = UInt8(ascii: " ")
+  private var isAtWordStart = true
+  private var isInComment = false
+  /// The unquoted `&` and `|` after the last word.
+  private var signs: [UInt8] = []
+  /// True if the text ends in a backslash that joins it with the next line.
+  private(set) var isEscaping = false
+
+  init() {}
+
+  public init(_ text: String) { read(text.utf8) }
+
+  /// The unquoted `&&`, `||` or `|` at the end; nil if there is none.
+  public var trailingOperator: String? {
+    ["&&", "||", "|"].first { $0.utf8.elementsEqual(signs) }
+  }
+
+  mutating func read(_ bytes: some Sequence<UInt8>) {
+    for byte in bytes { read(byte) }
+  }
+
+  private mutating func read(_ byte: UInt8) {
+    if isInComment {
+      isInComment = byte != UInt8(ascii: "\n")
+    } else if isEscaping {
+      isEscaping = false
+      if byte != UInt8(ascii: "\n") { continueWord(with: 0) }  // An escaped character has no special meaning.
+    } else if byte == UInt8(ascii: "\\"), openings.last != UInt8(ascii: "'") {
+      isEscaping = true
+    } else if let quote = openings.last, quote != UInt8(ascii: "(") {
+      let beginsCommand = quote == UInt8(ascii: "\"") && byte == UInt8(ascii: "(") && previous == UInt8(ascii: "$")
+      if byte == quote { openings.removeLast() }
+      if beginsCommand { openings.append(byte) }
+      continueWord(with: byte)
+    } else {
+      readUnquoted(byte)
+    }
+  }
+
+  private mutating func readUnquoted(_ byte: UInt8) {
+    switch Unicode.Scalar(byte) {
+    case "#" where isAtWordStart: isInComment = true
+    case " ", "\t", "\n": isAtWordStart = true
+    case "&", "|":
+      signs.append(byte)
+      isAtWordStart = true
+    default:
+      if "'\"(".utf8.contains(byte) { openings.append(byte) }
+      if byte == UInt8(ascii: ")") { _ = openings.popLast() }
+      continueWord(with: byte)
+      isAtWordStart = byte == UInt8(ascii: ";")
+    }
+  }
+
+  private mutating func continueWord(with byte: UInt8) {
+    previous = byte
+    isAtWordStart = false
+    signs.removeAll(keepingCapacity: true)
+  }
+}

@@ -1,0 +1,105 @@
+import TestSupport
+import Testing
+
+@testable import ShellCore
+@testable import ShellLanguage
+@testable import ShellTestSupport
+
+@Suite("No line runs in part and silently succeeds", .timeLimit(.minutes(10)))
+struct SeparatorTests {
+  private func run(_ lines: String, in mode: Session.Mode = .script) async throws -> (Stage.Outcome, keys: Set<String>)
+  {
+    let stage = try await Stage(for: .named("get"), mode: mode)
+    let outcome = await stage.run(lines)
+    let keys = Set(try await stage.contents().keys).subtracting(Stage.keys)
+    await stage.session.end()
+    return (outcome, keys)
+  }
+
+  @Test(
+    "An operator that would go to a program is refused before an etch command, and at the end",
+    arguments: [
+      "lock /l -- true && put /a 1", "lock /l -- true v1 || del /app/port", "lock /l -- true && make && put /a 1",
+      "watch /a -- true && put /a 1", "time lock /l -- true && put /a 1", "alias p put /a 1\nlock /l -- true && p",
+      "lock /l -- true &&\nput /a 1", "lock /l -- true ||\nrm /app/port", "lock /l -- true &&",
+    ],
+    [Session.Mode.script, .prompt])
+  func refused(line: String, mode: Session.Mode) async throws {
+    let outcome = try await run(line, in: mode).0
+    #expect(outcome.status == 128 && outcome.requests.isEmpty, "\(outcome)")
+    #expect(outcome.errors.contains("would be passed to the program"), "\(outcome.errors)")
+  }
+
+  @Test(
+    "Otherwise the line runs, with a note unless the operator is quoted or no command follows it",
+    arguments: [
+      ("lock /l -- true a && cd /b", true), ("lock /l -- true a || rm b", true), ("lock /l -- true a && make", true),
+      ("lock /l -- true a && \\\n cd /b", true), ("lock /l -- true '&&' put", false), (#"lock /l -- true \&\&"#, false),
+      ("lock /l -- true a; put /a 1", true), ("echo a && put /a 1", true), ("echo a; put /a 1", true),
+      ("let v = echo a || del /app", true), ("echo a && b", false), ("echo 'a && put /a 1'", false),
+      ("txn get /app; get /top", false), ("alias g echo a && get /app", false),
+    ])
+  func noted(line: String, hasNote: Bool) async throws {
+    let (outcome, keys) = try await run(":set strict on\n:set warnings-as-errors all\n\(line)")
+    #expect(outcome.status == 0 && keys.isEmpty, "\(outcome)")
+    #expect(outcome.errors.hasPrefix("note: ") == hasNote, "\(outcome.errors)")
+  }
+
+  @Test("Without --, the prompt still runs the commands one after the other")
+  func withoutDashes() async throws {
+    #expect(try await run("lock /l true && put /a 1", in: .prompt).keys == ["/a"])
+    #expect(try await run("lock /l true && put /a 1").0.status == 128)
+  }
+
+  @Test(
+    "After a final operator for the system shell or a program, the next line is skipped",
+    arguments: [
+      "!true &&", "!false||", "!echo a | # why", "let v = !true &&", "time !true ||", "get /top | cat&&",
+      "!true \\\n  &&", "!true &&\n!true &&", "lock /l -- true ||",
+    ])
+  func unfinished(line: String) async throws {
+    let (outcome, keys) = try await run(":set keep-going on\n\(line)\nput /skipped 1\nput /after 1")
+    #expect(outcome.status == 128 && keys == ["/after"], "\(outcome)")
+  }
+
+  @Test(
+    "A backslash continues a line for the system shell",
+    arguments: [
+      ("let v = !echo a \\\n  b", "a b"), ("let v = !echo a\\\r\nb\r", "ab"), ("let v = !true && \\\n echo a", "a"),
+      ("let v = !echo a # \\", "a"), ("let v = !echo a \\\n", "a"), ("let v = !echo '&&' a\\|", "&& a|"),
+    ],
+    [Session.Mode.script, .prompt])
+  func continued(example: (line: String, value: String), mode: Session.Mode) async throws {
+    let outcome = try await run("\(example.line)\nlet v", in: mode).0
+    #expect(outcome.status == 0 && outcome.output == example.value + "\n", "\(outcome)")
+  }
+
+  @Test("A file that ends after the backslash runs no part of that line", arguments: ["", "\n", "\r\n"])
+  func truncated(ending: String) async throws {
+    let outcome = try await runScript("let v = !echo a \\" + ending)
+    #expect(outcome.status == 128 && outcome.errors.contains("ends with a backslash"), "\(outcome)")
+  }
+
+  @Test("Generated lines are continued exactly if sh continues them")
+  func likeShell() async throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    let pieces = [
+      "a", " ", " ", #"\\"#, #"\'"#, #"\""#, "'\"'", #"'\'"#, #""'""#, #""\"""#, "#", " #", #"\#"#, #"\ "#, "'#'",
+      "${#}",
+      #""$(echo "'")""#, #""$(echo '"')""#, "$(echo a)", #"" #""#, "`echo a`", "\\\n",
+    ]
+    let lines = (0..<TestTier.count(everyday: 200, merge: 1000)).map { _ in
+      ": " + (0..<Int.random(in: 0...5, using: &random)).map { _ in pieces.randomElement(using: &random)! }.joined()
+        + "\\"
+    }.filter { !$0.contains(/#.*\n/) }  // The line after a comment would be a command of its own.
+    // If sh joins the lines, `echo` is only an argument of `:`.
+    let output = try await runInShell(
+      "sh <<'END'\n" + lines.map { "\($0)\n echo -n ended\necho ." }.joined(separator: "\n") + "\nEND")
+    let endings = output.text.split(separator: "\n")
+    try #require(endings.count == lines.count, "\(output)")
+    for (line, ending) in zip(lines, endings) {
+      let statements = try Tokenizer.statements(in: "!\(line)\n echo -n ended\n")
+      #expect(statements.count == (ending == "." ? 1 : 2), "\(line)")
+    }
+  }
+}
