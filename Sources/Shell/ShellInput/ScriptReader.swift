@@ -14,6 +14,7 @@ package final class ScriptReader: LineInput {
     var decoder: TextFileReader
     var lineNumber = 0
     var endsWithoutNewline = false
+    var looksLikeShellScript = false
   }
 
   /// The source for error messages: a file's name, `stdin`, `-c`.
@@ -118,6 +119,9 @@ package final class ScriptReader: LineInput {
         return
       }
       let text = state.decoder.read(piece)
+      if state.input.isEmpty, state.tokenizer.line == 1, Self.namesSystemShell(text) {
+        state.looksLikeShellScript = true
+      }
       state.searchedEnd = max(0, state.searchedEnd - state.position)
       if state.position == state.input.count {
         state.input = text
@@ -127,6 +131,19 @@ package final class ScriptReader: LineInput {
       }
       state.position = 0
     }
+  }
+
+  /// True if the text begins with a line such as `#!/bin/sh -e` or `#!/usr/bin/env bash`.
+  private static func namesSystemShell(_ text: [UInt8]) -> Bool {
+    guard text.starts(with: "#!".utf8) else { return false }
+    let words = text.prefix { $0 != UInt8(ascii: "\n") }.split(whereSeparator: " \t\r/".utf8.contains)
+    return words.contains { ["sh", "bash", "dash", "ksh", "zsh"].contains(String(decoding: $0, as: UTF8.self)) }
+  }
+
+  /// True once the first line has named a system shell, or a look ahead has found a line for etcdctl or etch.
+  package var looksLikeShellScript: Bool {
+    get { state.withLock { $0.looksLikeShellScript } }
+    set { state.withLock { $0.looksLikeShellScript = newValue } }
   }
 
   /// Forgets the start of a statement whose end has not been typed yet.

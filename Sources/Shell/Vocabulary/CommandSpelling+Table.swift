@@ -234,7 +234,9 @@ extension CommandSpelling {
     Self("watch -n", "every"),
     Self("follow|psubscribe <key>", "watch --prefix <key>"),
     Self("subscribe|addwatch <key>", "watch <key>"),
-    Self("wait <key>", "await <key>"),
+    Self(
+      "wait <key>", "await <key>",
+      caveat: "It waits for a change; to wait until a key exists, use `assert 'version(KEY) > 0' --within 30s`"),
     Self(
       "wait|ready",
       advice: "to wait until etcd is ready, use `etch --dial-timeout 30s endpoint health`; for a key, use `await KEY`"),

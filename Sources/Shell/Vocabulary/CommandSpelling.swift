@@ -42,9 +42,12 @@ package struct CommandSpelling: Sendable {
   private let pattern: [[Substring]]  // The alternatives for each word.
   private let acceptsMoreArguments: Bool
   package let meaning: Meaning
+  /// How the etch command differs from what the user may expect.
+  package private(set) var caveat: String?
 
-  init(_ pattern: String, _ template: String, pipe: String? = nil) {
+  init(_ pattern: String, _ template: String, pipe: String? = nil, caveat: String? = nil) {
     self.init(pattern, meaning: .command(template: template, pipe: pipe))
+    self.caveat = caveat
   }
 
   init(_ pattern: String, advice: String) { self.init(pattern, meaning: .advice(advice)) }
@@ -76,7 +79,9 @@ package struct CommandSpelling: Sendable {
   /// The advice to show with an error. It has placeholders instead of the typed arguments, which may be secret.
   package var remedy: String? {
     if case .advice(let advice) = meaning { return advice }
-    return usage.map { $0.contains(" ") ? "did you mean `\($0)`?" : "did you mean \($0)?" }
+    guard let usage else { return nil }
+    let question = usage.contains(" ") ? "did you mean `\(usage)`?" : "did you mean \(usage)?"
+    return caveat.map { "\(question) \($0)" } ?? question
   }
 
   private static func uppercasingPlaceholders(_ text: String) -> String {

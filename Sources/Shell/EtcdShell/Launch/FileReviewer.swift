@@ -7,7 +7,7 @@ import ShellPrompt
 /// Checks a script that contains etcdctl lines before it runs. Also adds advice to errors from prompt-only syntax.
 struct FileReviewer: ScriptReviewer {
   func preflight(_ readers: [ScriptReader], in session: Session) async -> Int32 {
-    for reader in readers where await reader.hasClientLines(session.table) {
+    for reader in readers where await reader.lookForClientLines(session.table) {
       var preflight = ScriptPreflight(for: session)
       return await preflight.run(readers)
     }
@@ -21,14 +21,19 @@ struct FileReviewer: ScriptReviewer {
 
 extension ScriptReader {
   /// True if a quick scan finds a line that seems to run etcdctl or etch. False for a pipe, which can't be reread.
-  func hasClientLines(_ table: CommandTable) async -> Bool {
+  /// Such a line also sets `looksLikeShellScript`.
+  @discardableResult
+  func lookForClientLines(_ table: CommandTable) async -> Bool {
     guard let copy = makeCopy() else { return false }
     while !Task.isCancelled {
       copy.takeBufferedLines { !Self.mayNameClient($0) }  // Quickly skips the buffered lines that can't match.
       guard let line = try? await copy.nextLine(prompt: "") else { break }
       guard line.withUnsafeBytes(Self.mayNameClient) else { continue }
       let isCommentOrShellLine = "#!".utf8.contains(line.trimmed.first ?? 0)
-      if !isCommentOrShellLine, LineKind.callsClient(line, table) { return true }
+      if !isCommentOrShellLine, LineKind.callsClient(line, table) {
+        looksLikeShellScript = true
+        return true
+      }
     }
     return false
   }

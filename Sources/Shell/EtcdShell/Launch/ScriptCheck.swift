@@ -45,9 +45,9 @@ struct ScriptCheck {
 
   private func run(_ reader: ScriptReader) async -> Int32 {
     var status = ExitStatus.success
-    var runbook = Runbook(in: session)  // Checks lines that were pasted from a shell script.
+    var runbook = Runbook(in: session, for: reader)  // Checks lines that were pasted from a shell script.
     runbook.connected = nil  // There is no connection to compare those lines' flags with.
-    runbook.looksLikeShellScript = await reader.hasClientLines(session.table)
+    await reader.lookForClientLines(session.table)
     reader.use(session.systemLineRule)
     session.push(CheckInput(script: session.input(of: reader)))
     defer { session.pop() }

@@ -50,8 +50,8 @@ struct ScriptPreflight {
 
   private mutating func read(_ original: ScriptReader) async {
     guard let reader = original.makeCopy() else { return stop() }
-    var runbook = Runbook(in: session)  // Checks lines that were pasted from a shell script.
-    runbook.looksLikeShellScript = await original.hasClientLines(session.table)
+    var runbook = Runbook(in: session, for: original)  // Checks lines that were pasted from a shell script.
+    await original.lookForClientLines(session.table)
     reader.use(session.systemLineRule)
     session.push(session.input(of: reader))
     defer { session.pop() }

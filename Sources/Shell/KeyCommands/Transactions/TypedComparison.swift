@@ -165,7 +165,9 @@ struct TypedComparison {
   private static func isSign(_ piece: Text.Element) -> Bool { piece.isTyped && Comparison.isSign(piece.byte) }
 
   private func malformed(_ remedy: String? = nil) -> ShellError {
-    ShellError("malformed comparison: \(line)", remedy: remedy ?? "use the form `mod(/app/port) = 3`", at: words.first)
+    ShellError(
+      "malformed comparison: \(line)",
+      remedy: remedy ?? "use the form `value(/app/port) = 8080` or `mod(/app/port) = 3`", at: words.first)
   }
 }
 

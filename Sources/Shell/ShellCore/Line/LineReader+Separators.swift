@@ -23,10 +23,12 @@ extension LineReader {
         try checkProgramArgument(word, before: next, command: command, of: parsed)
       } else if let command, notes.isEmpty {
         let separator = word.endsInSemicolon ? ";" : word.text
+        let mayLoseCondition = separator == "&&" && settings.keepsGoing
         notes.append(
           Warning(
             "\(separator) is treated as text here, so `\(command.text)` does not run as a command",
-            remedy: parsed.remedy(forSeparator: separator), at: word))
+            remedy: mayLoseCondition
+              ? ShellError.remedyForConditionWhenKeepingGoing : parsed.remedy(forSeparator: separator), at: word))
       }
     }
   }
@@ -83,8 +85,28 @@ extension CommandTable.Parsed {
   /// How a script can get the effect of `&&`, `||`, `;` or `&` after this command.
   func remedy(forSeparator separator: String, quotedAs meaning: String = "text") -> String {
     let quoting = "if `\(separator)` is meant as \(meaning), quote it"
-    return "write each command on its own line; \(quoting)"
+    // On its own line, the command after `||` would run after a success, and not after a failure.
+    guard separator == "||" else { return "write each command on its own line; \(quoting)" }
+    let alternative =
+      if command.flags.contains(where: { $0.name == "exists-ok" }) {
+        "to accept an existing name, add --exists-ok"
+      } else if command.flags.contains(where: { $0.name == "missing-ok" }) {
+        """
+        to accept a missing key, add --missing-ok; to create it, use `txn if version(KEY) = 0 then put KEY VALUE`, or \
+        `put --if-absent`, which fails if it exists
+        """
+      } else {
+        "for a conditional write, use `txn if`; to continue after errors, use --keep-going"
+      }
+    return "etch has no `||`: \(alternative); \(quoting)"
   }
+}
+
+extension ShellError {
+  package static let remedyForConditionWhenKeepingGoing = """
+    with --keep-going, a command on its own line runs even after a failure; turn that off first with \
+    `:set keep-going off`, or use `txn if`
+    """
 }
 
 extension Word {

@@ -30,7 +30,7 @@ extension Runbook {
     try await check(line, of: kind)
     switch kind {
     case .own, .compound:
-      if case .failure(let error) = line.command, let explained = explaining(error, ifMeantForBash: line) {
+      if let error = line.usageError, let explained = explaining(error, ifMeantForBash: line) {
         throw line.masked(explained, in: session)
       }
       if pendingNote == nil { pendingNote = bashDifferenceWarning(for: line) }
@@ -81,20 +81,23 @@ extension Runbook {
     let setsOption = name == "set" && words.dropFirst().first?.text.wholeMatch(of: /-[a-zE]+;?/) != nil
     if setsOption || Self.shellKeywords.contains(name) {
       error.cause = "etch does not support Bash's `\(name)`"
-      return withGeneralRemedy(error)
+      return error.advising(generalRemedy)
     }
-    guard hasClientLines || looksLikeShellScript else { return nil }
+    guard hasClientLines || script?.looksLikeShellScript == true else { return nil }
+    // The error's own remedy leads to a command for keys, but the line may be about local files.
+    let systemRemedy = "to run the system's `\(name)`, put ! before it"
+    let isProgram = session.variables.findsProgram(name) && !PastedTail.shellBuiltins.contains(name[...])
     if Self.conflictingCommands.contains(name) {
       error.cause = error.cause ?? "this is etch's own `\(name)`, and not the system's"
-      return error
+      return isProgram ? error.advising("\(systemRemedy); for etch's, see `help \(name)`") : error
     }
     if session.table.beginsCommand(name) { return nil }
     let isPlainWord = name.allSatisfy(\.isLetter) && !PastedTail.shellBuiltins.contains(name[...])
     if isPlainWord, !ChildProcess.isInstalled(name) { return nil }  // Probably a mistyped etch command.
     error.cause = error.cause ?? "etch does not support a system shell's other commands and assignments"
+    if CommandSpelling.first(matching: words) != nil { return isProgram ? error.advising(systemRemedy) : error }
     let isPlainAssignment = !error.commands.isEmpty && agreement.isExact(line)
-    let hasSpecificRemedy = isPlainAssignment || CommandSpelling.first(matching: words) != nil
-    return hasSpecificRemedy ? error : withGeneralRemedy(error)
+    return isPlainAssignment ? error : error.advising(generalRemedy)
   }
 
   /// The warning for a valid etch line that would do something else in Bash; nil for any other line.
@@ -114,7 +117,18 @@ extension Runbook {
     return Warning(
       "this is etch's own `\(name)`, which does not do what the line would do in Bash",
       cause: "lines without `etcdctl` or `etch` are etch's commands, so `cd`, `cp` and `rm` act on keys",
-      remedy: "if you intend that, remove `etcdctl` and `etch` from the other lines", at: first,
+      remedy: "for a system program, put ! before it; for keys, remove `etcdctl` and `etch` from the other lines",
+      at: first,
       repetition: .once)
+  }
+}
+
+extension Line {
+  /// The error that a script gets for the line's words. Only the prompt accepts several names, as in `rm a b`.
+  fileprivate var usageError: ShellError? {
+    switch command {
+    case .failure(let error): error
+    case .success(let parsed): parsed.words.count > parsed.command.maximumWords ? parsed.tooManyArguments() : nil
+    }
   }
 }

@@ -1,3 +1,4 @@
+import ShellInput
 import ShellLanguage
 import ShellTerminal
 
@@ -6,8 +7,8 @@ package struct Runbook: Sendable {
   let session: Session
   /// The session with whose cluster and user the lines must agree; nil if the connection is not known yet.
   package var connected: Session?
-  /// True if a later line seems to be for etcdctl or etch.
-  package var looksLikeShellScript = false
+  /// The script that the lines come from; nil at the prompt.
+  let script: ScriptReader?
   /// True once a line that runs etcdctl or etch has been read.
   var hasClientLines = false
   /// A note that a line means something else in Bash. It is shown only once ``hasClientLines`` is true.
@@ -22,8 +23,9 @@ package struct Runbook: Sendable {
     "defrag", "snapshot save", "endpoint health", "endpoint status", "endpoint hashkv",
   ]
 
-  package init(in session: Session) {
+  package init(in session: Session, for script: ScriptReader? = nil) {
     self.session = session
+    self.script = script
     connected = session
   }
 
@@ -151,16 +153,7 @@ package struct Runbook: Sendable {
       return error
     }
     let hasCorrection = kind.pasted != nil && !line.warnings.isEmpty && error.remedy != nil
-    return hasCorrection ? error : withGeneralRemedy(error)
-  }
-
-  /// Replaces the error's advice by ``generalRemedy``.
-  func withGeneralRemedy(_ original: ShellError) -> ShellError {
-    var error = original
-    error.usage = nil
-    error.commands = []
-    error.remedy = generalRemedy
-    return error
+    return hasCorrection ? error : error.advising(generalRemedy)
   }
 
   /// The remedy for any shell syntax that etch lacks. It never suggests running a script file with Bash, which would
@@ -184,5 +177,16 @@ package struct Runbook: Sendable {
     var word = word
     try? word.replaceVariables { name, _ in value(of: name) ?? [] }
     return word
+  }
+}
+
+extension ShellError {
+  /// The error with `remedy` in place of all its advice.
+  func advising(_ remedy: String) -> ShellError {
+    var error = self
+    error.usage = nil
+    error.commands = []
+    error.remedy = remedy
+    return error
   }
 }

@@ -53,7 +53,7 @@ package struct ScriptRunner {
   package func run() async throws(ExitRequest) -> Int32 {
     var outcome = Outcome()
     var batch = ScriptBatch(in: session)
-    var runbook = Runbook(in: session)
+    var runbook = Runbook(in: session, for: reader)
     var hasWarnedOfEncoding = false
     reader.use(session.systemLineRule, continuation: continuation)
     session.push(session.input(of: reader))

@@ -120,7 +120,7 @@ package struct Variables: Sendable {
   }
 
   /// True if the system shell would find the program. A variable named PATH replaces the environment's.
-  func findsProgram(_ name: String) -> Bool {
+  package func findsProgram(_ name: String) -> Bool {
     ChildProcess.isInstalled(name, path: values["PATH"].map { String(decoding: $0, as: UTF8.self) })
   }
 

@@ -307,9 +307,9 @@ extension CommandTable.Parsed {
     }
   }
 
-  /// The first argument that would end a command in a Unix shell.
+  /// An argument that would end a command in a Unix shell: the first `||` if there is one, and otherwise the first.
   private var commandSeparator: Word? {
-    words.first { [";", "&&", "||", "&"].contains(where: $0.isKeyword) || $0.endsInSemicolon }
+    words.first { $0.isKeyword("||") } ?? words.first { $0.isKeyword("&&") || $0.isKeyword("&") || $0.endsInSemicolon }
   }
 
   /// The format that the user tried to select with kubectl's `-o`, in a command such as `grep` that has its own `-o`.
@@ -333,7 +333,7 @@ extension CommandTable.Parsed {
     let plainMessage = "\(command.name) does not take the extra argument \"\(extra.shown)\""
     var error = ShellError.badArguments(command.arityMessage ?? plainMessage, plainly: plainMessage, at: extra)
     if let separator = commandSeparator {
-      error.remedy = "write each command on its own line; if `\(separator.text)` is meant as text, quote it"
+      error.remedy = remedy(forSeparator: separator.text)
     } else {
       error.usage = command.usage
       if mayLackQuotes { error.remedy = "quote any argument that contains spaces" }

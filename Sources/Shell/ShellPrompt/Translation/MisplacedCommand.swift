@@ -4,7 +4,7 @@ import ShellLanguage
 /// An etch command in the part of a line that the system shell runs. In `get k > f && rm k`, `rm` would delete a file.
 struct MisplacedCommand {
   private let name: String
-  private let readsPipe: Bool
+  private let separator: Substring
 
   static let remedyForPut = "end the line with ` | put KEY`, without a value, as in `get KEY | jq .port=81 | put KEY`"
 
@@ -30,7 +30,7 @@ struct MisplacedCommand {
       if readsPipe, Self.filters.contains(name) { continue }
       guard table.beginsCommand(name) || (!readsPipe && settings.aliases[name] != nil) else { continue }
       self.name = name
-      self.readsPipe = readsPipe
+      separator = match.separator
       return
     }
     return nil
@@ -44,7 +44,12 @@ struct MisplacedCommand {
 
   private var remedy: String {
     let systemProgram = "for a system program of that name, put `env` before it"
-    guard readsPipe else { return "enter `\(name)` on its own line; \(systemProgram)" }
+    switch separator {
+    case "|": break
+    case "&&": return "enter `\(name)` on its own line if the first command has succeeded; \(systemProgram)"
+    case "||": return "enter `\(name)` on its own line if the first command has failed; \(systemProgram)"
+    default: return "enter `\(name)` on its own line; \(systemProgram)"
+    }
     switch name {
     case "put", "set": return Self.remedyForPut
     case "import": return "end the pipeline with `> FILE`, and then run `import FILE`"

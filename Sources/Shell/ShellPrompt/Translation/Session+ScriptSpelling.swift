@@ -1,14 +1,21 @@
 import EtcdAPI
 import ShellCore
 import ShellLanguage
+import Vocabulary
 
 extension Session {
   /// Adds a remedy to the error if a script used syntax that only the prompt accepts.
   package func addingScriptSpelling(of statement: Statement, to error: ShellError) -> ShellError {
     let line = line(statement)
     var advised = error
-    if let lines = scriptLines(for: line, failedWith: error), !lines.contains(where: secretFinder.holdsSecret) {
-      advised.remedy = "only the prompt accepts this spelling; in a script, write it like this"
+    if settings.keepsGoing, isRefusedCondition(line) {
+      advised.remedy = ShellError.remedyForConditionWhenKeepingGoing
+    } else if let lines = scriptLines(for: line, failedWith: error), !lines.contains(where: secretFinder.holdsSecret) {
+      let name = statement.words[0].text
+      advised.remedy =
+        variables.findsProgram(name) && translator.translate(statement)[0].isChanged
+        ? "to run the system's `\(name)`, put ! before it; to act on keys in a script, write it like this"
+        : "only the prompt accepts this spelling; in a script, write it like this"
       advised.usage = nil
       advised.commands = lines.map { "\(syntax: $0)" }
     } else if line.pipedPut != nil, lineStoringPipeline(line) == nil, error.status == ExitStatus.commandNotFound {
@@ -21,18 +28,29 @@ extension Session {
     return advised
   }
 
+  /// True if the line was refused, and has `&&` between etch's commands. An `||` has its own advice.
+  private func isRefusedCondition(_ line: Line) -> Bool {
+    guard case .failure = line.command else { return false }
+    let words = line.statement.commandWords
+    return words.contains { $0.isKeyword("&&") } && !words.contains { $0.isKeyword("||") }
+  }
+
   /// True if the line reads an unquoted key that looks like `DIR/` or `KEY@REVISION`.
   private func readsDirectoryOrRevision(_ line: Line) -> Bool {
-    guard let parsed = try? line.command.get(), parsed.effects == .readsKeys, let key = parsed.words.first else {
+    guard let parsed = try? line.command.get(), parsed.effects.isSubset(of: .readsKeys), let key = parsed.words.first
+    else {
       return false
     }
-    return key.isBare && key.text.contains(/(\/|@-?\d+)$/) && parsed.command.parameters[0].kind == .key
+    return key.isBare && key.text.contains(/(\/|@-?\d+)$/)
+      && [.key, .pastKey].contains(parsed.command.parameters[0].kind)
   }
 
   /// The lines with which a script can do what the prompt would do for `line`. Nil if they wouldn't avoid the error.
   private func scriptLines(for line: Line, failedWith error: ShellError) -> [String]? {
     let commands = translator.translate(line.statement)
     guard commands.allSatisfy(\.isValid) else { return nil }
+    // Keep the remedy that tells how the translation differs.
+    if CommandSpelling.first(matching: line.statement.words)?.caveat != nil { return nil }
     let lines = commands.flatMap(\.onePerName)
     // A different spelling only helps if the line failed to parse or had bad arguments.
     let isMisspelled = (try? line.command.get()) == nil || error.status == ExitStatus.badArguments

@@ -1,0 +1,74 @@
+import EtcdAPI
+import EtcdServer
+import TestSupport
+import Testing
+
+@testable import EtcdShell
+@testable import ShellCore
+@testable import ShellTestSupport
+
+@Suite("A script does what the prompt does with a line, or says that it doesn't", .timeLimit(.minutes(10)))
+struct CarryOverTests {
+  private static let keys = ["/app/port", "/app/leased", "/app/json", "/app/missing", "/new"]
+  private static let commands = [
+    "put KEY 7", "put KEY 7 --if-absent", "put KEY 7 --ttl 600", "del KEY", "del /app/p*", "rm KEY", "rm -rf /app",
+    "rm /app/port /app/json", "cp KEY /copy", "mv KEY /moved", "get KEY", "cat KEY", "cd /app", "put port 9", "echo a",
+    "let v = echo 1", "assert version(KEY) = 0", "lock /l true", "lock /l false", "lock /l -- true", "ls /app",
+  ]
+  private static let pipelines = [
+    "get KEY | put KEY", "get KEY | tr 8 9 | put KEY", "cat KEY | sed s/8/88/ | cat | put KEY",
+    "get KEY | false | put KEY",
+    "get KEY | sed 's/}//' | put KEY", "get KEY | tr 8 9 | put KEY --if-absent", "get KEY | tr 8 9 | put KEY # a | b",
+    "get KEY | \\\n  tr 8 9 | \\\n  put KEY", "get /app/p* | put KEY", "ls /app | wc -l | put KEY",
+  ]
+
+  private func makeLine(using random: inout SeededGenerator) -> String {
+    var parts = (0..<Int.random(in: 0...2, using: &random)).map { _ in
+      Self.commands.randomElement(using: &random)! + [" &&", " &&", ";", " ||"].randomElement(using: &random)!
+    }
+    parts.append((Bool.random(using: &random) ? Self.commands : Self.pipelines).randomElement(using: &random)!)
+    return parts.joined(separator: " ").replacing(/KEY/) { _ in Self.keys.randomElement(using: &random)! }
+  }
+
+  /// Returns each key's value and lease after the lines, which run on a new node.
+  private func run(_ lines: String, in mode: Session.Mode) async throws -> (outcome: Stage.Outcome, keys: [String]) {
+    let node = try EtcdNode.boot()
+    let stage = try Stage(on: node, mode: mode)
+    stage.session.script.reviewer = FileReviewer()
+    try await stage.session.run(
+      lines: ":set patterns on\nput /app/port 80\nput /app/leased 81 --ttl 600\nput /app/json {\"port\": 82}")
+    let outcome = await stage.run(lines)
+    await stage.session.jobs.stopAll()
+    let kvs = try await node.range(RangeRequest(.all)).kvs
+    await stage.session.end()
+    return (outcome, kvs.map { "\(String(decoding: $0.key + [0x3D] + $0.value, as: UTF8.self)) \($0.lease != 0)" })
+  }
+
+  @Test("Generated lines leave the same keys, values and leases")
+  func generated() async throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    let untouched = try await run("", in: .script).keys
+    var counts: [String: Int] = [:]
+    for _ in 0..<TestTier.count(everyday: 120, merge: 500) {
+      let line = makeLine(using: &random)
+      let typed = try await run(line, in: .prompt).keys
+      let (outcome, keys) = try await run(line, in: .script)
+      let offered = outcome.errors.matches(of: /\n  run: ((?:.*\\\n)*.*)/).map(\.1).joined(separator: "\n")
+      if outcome.errors.contains("write it like this") {
+        counts["offered", default: 0] += 1
+        #expect(keys == untouched, "\(line)")
+        #expect(try await run(offered, in: .script).keys == typed, "\(line)\n\(offered)")
+      } else if keys == typed {
+        counts[keys == untouched ? "no change" : "same change", default: 0] += 1
+      } else if outcome.status != 0 {
+        counts["refused", default: 0] += 1
+        #expect(keys == untouched, "\(line)")
+      } else {
+        counts["noted", default: 0] += 1
+        #expect(outcome.errors.contains(/is treated as text here|is passed to the program/), "\(line)")
+      }
+    }
+    print("lines as scripts: \(counts)")
+    #expect(counts["same change"] != nil && counts["offered"] != nil, "\(counts)")
+  }
+}

@@ -1,0 +1,58 @@
+import TestSupport
+import Testing
+
+@Suite("Advice for a line that was written for Bash keeps its meaning", .timeLimit(.minutes(5)))
+struct BashAdviceTests {
+  private let folder = TemporaryFolder()
+
+  private func errors(of script: String, as command: String = "etch --nodes 1 -f script") async throws -> String {
+    try folder.write(script + "\n", to: "script")
+    let output = try await folder.bash(command)
+    #expect(output.status != 0, "\(output)")
+    return output.errorText
+  }
+
+  @Test(
+    "A conditional command is never sent to a line of its own",
+    arguments: [
+      ("get /flag || put /flag default", "txn if version(KEY) = 0 then put"), ("get /flag ||", "--missing-ok"),
+      ("role add app || true", "--exists-ok"), ("put /a 1 && put /b 1 || put /c 1", "--keep-going"),
+      ("lock /l -- true || put /failed 1", "txn if"),
+      (":set keep-going on\nassert version(/a) = 1 && put /b 1", ":set keep-going off"),
+    ])
+  func conditional(script: String, expected: String) async throws {
+    let errors = try await errors(of: script)
+    #expect(
+      errors.contains(expected) && !errors.contains("write each command") && !errors.contains("run:"), "\(errors)")
+  }
+
+  @Test(
+    "In a shell script, a local command is not turned into one for keys",
+    arguments: [
+      "rm -rf /app/config", "rm /app/a /app/b", "mkdir -p /app", "cp -f /a /b", "touch /app/ready", "cat /app/a",
+    ])
+  func local(line: String) async throws {
+    let runs = [
+      ("\(line)\netcdctl put /a 1", "etch --nodes 1 -f script"),
+      ("\(line)\netcdctl put /a 1", "etch --check -f script"),
+      ("\(line)\netcdctl put /a 1", "etch --nodes 1 --keep-going -f script"),
+      ("#!/usr/bin/env bash\n\(line)", "cat script | etch --nodes 1"),
+      ("etcdctl put /a 1\n\(line)", "cat script | etch --nodes 1"),
+    ]
+    for (script, command) in TestTier.sample(runs, every: 3, for: line) {
+      let errors = try await errors(of: script, as: command)
+      #expect(errors.contains("remedy: to run the system's `") && !errors.contains("run:"), "\(command): \(errors)")
+    }
+  }
+
+  @Test(
+    "The remedy for a first draft leads to the command that was meant",
+    arguments: [
+      ("put /a/k 1\nput /b/k 2\ndiff /a/ /b/", ":set patterns on"), ("assert /k == x", "value(/app/port) = "),
+      ("wait /ready", "assert 'version(KEY) > 0' --within"), ("rm -rf /app", "put ! before it"),
+      ("rm -rf /app", "run: rm -r /app"), ("put /a 1\nget /a | put /b 1", "without a value"),
+    ])
+  func firstDraft(script: String, expected: String) async throws {
+    #expect(try await errors(of: script).contains(expected))
+  }
+}
