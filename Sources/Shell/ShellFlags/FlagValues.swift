@@ -118,8 +118,8 @@ package struct FlagValues: Sendable {
     func refuse(_ reason: String, remedy: String) -> ShellError {
       let short = flag.shorthand.map { "-\($0), " } ?? ""
       return ShellError(
-        "invalid argument \"\(shown)\" for \"\(short)--\(flag.name)\" flag: \(reason)",
-        plainly: "invalid value \"\(shown)\" for --\(flag.name)", remedy: remedy, at: word)
+        "invalid value \"\(shown)\" for --\(flag.name)", remedy: remedy, at: word
+      ).copyingEtcdctl("invalid argument \"\(shown)\" for \"\(short)--\(flag.name)\" flag: \(reason)")
     }
     let text = String(decoding: bytes, as: UTF8.self)
     func notAnInteger(remedy: String) -> ShellError {
@@ -206,9 +206,9 @@ extension FlagValues.Value {
 extension ShellError {
   package static func badLease(_ messagePrefix: String, _ word: Word, _ shown: String) -> ShellError {
     .badArguments(
-      "\(messagePrefix) (strconv.ParseInt: parsing \"\(shown)\": invalid syntax), expecting ID in Hex",
-      plainly: "\(shown) is not a valid lease ID; use `lease list` to see the IDs",
+      "\(shown) is not a valid lease ID; use `lease list` to see the IDs",
       remedy: Int64(shown).map { "JSON shows lease IDs in decimal; in hexadecimal, this one is \(leaseText($0))" },
-      at: word)
+      at: word
+    ).copyingEtcdctl("\(messagePrefix) (strconv.ParseInt: parsing \"\(shown)\": invalid syntax), expecting ID in Hex")
   }
 }

@@ -8,6 +8,8 @@ public struct ShellError: Error, Sendable, Equatable {
   public var message: String
   /// A clearer message for a terminal, if ``message`` has to stay as it is because scripts may match it.
   public var plainMessage: String?
+  /// True if ``message`` is the text of etcdctl or the v2 API, so that a log needs ``plainMessage`` too.
+  private var copiesEtcdctl = false
   /// Other messages that this error may have, depending on where output goes and whether secrets are shown. They are
   /// only used for matching, and are never printed.
   public var otherWordings: [String] = []
@@ -79,6 +81,24 @@ public struct ShellError: Error, Sendable, Equatable {
     error.message = transform(message)
     error.plainMessage = plainMessage.map(transform)
     error.otherWordings = otherWordings.map(transform)
+    return error
+  }
+
+  /// The same error with the text of etcdctl or the v2 API as its message. Its own message becomes the plain one.
+  public func copyingEtcdctl(_ text: String?) -> ShellError {
+    guard let text else { return self }
+    var error = self
+    error.plainMessage = message
+    error.message = text
+    error.copiesEtcdctl = true
+    return error
+  }
+
+  /// The error for a log. If its message is a copy of etcdctl's, the plain message comes first in the cause.
+  public var explainedForLog: ShellError {
+    guard copiesEtcdctl else { return self }
+    var error = self
+    error.cause = [plainMessage, cause].compactMap(\.self).joined(separator: "; ")
     return error
   }
 

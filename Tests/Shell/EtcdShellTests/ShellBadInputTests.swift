@@ -40,6 +40,7 @@ struct ShellBadInputTests {
       "an escape sequence", Array("get a \u{1b}[31m x".utf8), 128,
       """
       line:1:13: get command needs one argument as key and an optional argument as range_end
+        cause:  get does not take the extra argument "x"
         usage: get [flags] <key> [range_end]
         remedy: quote any argument that contains spaces
 

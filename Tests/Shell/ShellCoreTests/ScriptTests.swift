@@ -26,7 +26,7 @@ struct ScriptTests {
     let (status, output, errors) = try await runScript("put a 1\nget nothing\nput b 2\n")
     #expect(status == 4)
     #expect(output == "OK\n")
-    #expect(errors == "script:2:5: 100: Key not found (/nothing) [2]\n")
+    #expect(errors == "script:2:5: 100: Key not found (/nothing) [2]\n  cause:  key nothing not found\n")
   }
 
   @Test("With --keep-going, a script continues and exits with the first error's status")

@@ -34,6 +34,24 @@ struct SessionErrorTests {
     #expect(try await error(of: line) == expected)
   }
 
+  @Test(
+    "A log gets etcdctl's line, and then the terminal's words, without another request",
+    arguments: [
+      "put a", "put", "get a b c", "lease grant abc", "lease revoke xyz", "elect seat", "get a --limit x", "watch",
+      "member remove xyz", "put zz 1 --if-absent", "put zz 1 --if-rev 9", "update other 1", "get other", "ls /none",
+      "set zz 2 --swap-with-value 3",
+    ])
+  func log(line: String) async throws {
+    let stage = try Stage(on: try EtcdNode.boot())
+    await stage.run("put zz 1")
+    let outcome = await stage.run(line)
+    let lines = outcome.errors.split(separator: "\n")
+    let plain = try await error(of: line)
+    #expect(!lines[0].contains(plain) && lines.dropFirst().first?.hasPrefix("  cause:  \(plain)") == true, "\(lines)")
+    if line == "get other" { #expect(outcome.requests.count == 1) }
+    #expect(await !stage.run("etcdctl \(line)").errors.contains("cause:  \(plain)"))
+  }
+
   @Test("Under etcdctl's name the text is etcdctl's, also on a terminal")
   func etcdctl() async throws {
     #expect(

@@ -9,7 +9,8 @@ import Testing
     #expect(
       output.text.contains(/^uno\none\nuno\ndos\ntwo\ndos\nmember [0-9a-f]+ is healthy: got healthy result from \S+\n/))
     #expect(output.text.hasSuffix("cluster is healthy\n"))
-    #expect(output.errorText.hasSuffix("--nodes 1\nstdin:3:5: 100: Key not found (/two) [2]\n"))
+    #expect(
+      output.errorText.hasSuffix("--nodes 1\nstdin:3:5: 100: Key not found (/two) [2]\n  cause:  key two not found\n"))
     #expect(output.status == 4)
   }
 }

@@ -16,7 +16,7 @@ import Testing
   func missingKey() async throws {
     let etcd = try await RealEtcd.start(.v35)
     let missing = try await etcd.etch("get", "two")
-    #expect(missing.errorText == "Error:  100: Key not found (/two) [1]\n")
+    #expect(missing.errorText == "Error:  100: Key not found (/two) [1]\n  cause:  key two not found\n")
     #expect(missing.stdout.isEmpty)
     #expect(missing.status == 4)
 
@@ -27,7 +27,8 @@ import Testing
 
     #expect(try await etcd.etch("mk", "two", "dos").text == "dos\n")
     let present = try await etcd.etch("mk", "two", "dos")
-    #expect(present.errorText == "Error:  105: Key already exists (/two) [2]\n" && present.status == 4)
+    #expect(present.errorText == "Error:  105: Key already exists (/two) [2]\n  cause:  two already exists\n")
+    #expect(present.status == 4)
     #expect(try await etcd.etch("rm", "two").text == "PrevNode.Value: dos\n")
   }
 

@@ -144,9 +144,9 @@ struct LoadTest: Sendable {
           status: ExitStatus.invalidInput)
       }
       throw ShellError(
-        "prefix \"\(shown)\" has keys. Delete with \(quote)etcdctl del --prefix \(shown)\(quote) first",
-        plainly: "the test prefix \"\(shown)\" already contains keys, probably from an earlier run",
-        remedy: "delete those keys first", run: ["del --prefix \(prefix)"], status: ExitStatus.invalidInput)
+        "the test prefix \"\(shown)\" already contains keys, probably from an earlier run",
+        remedy: "delete those keys first", run: ["del --prefix \(prefix)"], status: ExitStatus.invalidInput
+      ).copyingEtcdctl("prefix \"\(shown)\" has keys. Delete with \(quote)etcdctl del --prefix \(shown)\(quote) first")
     }
   }
 

@@ -244,8 +244,9 @@ extension Invocation {
     }
     if let id { return id }  // Let the server reject the unknown ID.
     var error = ShellError.badArguments(
-      "bad member ID arg (strconv.ParseUint: parsing \"\(word.shown)\": invalid syntax), expecting ID in Hex",
-      plainly: "\(word.shown) is not a valid member ID", at: word)
+      "\(word.shown) is not a valid member ID", at: word
+    ).copyingEtcdctl(
+      "bad member ID arg (strconv.ParseUint: parsing \"\(word.shown)\": invalid syntax), expecting ID in Hex")
     switch list {
     case .success(let members):
       let choices = members.map { "\(memberText($0.id)) \($0.name)" }.joined(separator: ", ")

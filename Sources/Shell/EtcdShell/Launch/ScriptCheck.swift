@@ -52,11 +52,13 @@ struct ScriptCheck {
     session.push(CheckInput(script: session.input(of: reader)))
     defer { session.pop() }
     while true {
+      var isEtcdctlLine = false
       var line: Line?
       do {
         guard let statement = try await reader.nextStatement() else { return status }
         let (command, kind) = runbook.read(statement)
         line = command
+        isEtcdctlLine = kind.isForEtcdctl
         guard try await runbook.admit(command, of: kind) else { continue }
         do {
           try await check(command)
@@ -72,7 +74,8 @@ struct ScriptCheck {
         let error = ShellError(any: line?.masked(error, in: session) ?? error)
         let row = error.line ?? statement?.line ?? 1
         let column = error.column ?? statement?.words.first?.column ?? 1
-        console.writeErrorLine("\(reader.name):\(row):\(column): \(session.describe(error))")
+        let text = session.describe(error, isEtcdctlLine: isEtcdctlLine)
+        console.writeErrorLine("\(reader.name):\(row):\(column): \(text)")
         // Stop after a read error, which would otherwise repeat forever.
         if statement == nil, error.status == ExitStatus.io { return status }
       }

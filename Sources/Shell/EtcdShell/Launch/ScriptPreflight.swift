@@ -18,6 +18,7 @@ struct ScriptPreflight {
   private var mayBeInInputLines = false
   /// False after `cd`, which makes key names relative to a directory.
   private var isAtTopLevel: Bool
+  private var isInEtcdctlLine = false
   private var isOver = false
   private var status = ExitStatus.success
 
@@ -75,6 +76,7 @@ struct ScriptPreflight {
       return
     }
     let (line, kind) = runbook.read(statement)
+    isInEtcdctlLine = kind.isForEtcdctl
     let isPastedClientLine = kind.pasted != nil  // Such as `etcdctl put a b`, whose keys `cd` doesn't affect.
     if isPastedClientLine { mayBeInInputLines = false }
     let usesResults = !session.wordsUsingLetResults(in: statement).isEmpty
@@ -132,7 +134,7 @@ struct ScriptPreflight {
 
   private mutating func report(_ error: ShellError, at first: Word?, in reader: ScriptReader) {
     let place = "\(reader.name):\(error.line ?? first?.line ?? 1):\(error.column ?? first?.column ?? 1)"
-    real.console.writeErrorLine("\(place): \(real.describe(error))")
+    real.console.writeErrorLine("\(place): \(real.describe(error, isEtcdctlLine: isInEtcdctlLine))")
     real.script.lastFailure = error
     status = error.status
     stop()

@@ -226,7 +226,7 @@ public struct Shell: Sendable {
   static func report(_ error: any Error, _ console: Console, _ program: ProgramName) -> Int32 {
     let error = ShellError(any: error)
     // No session is running, so suggested commands are formatted for the system shell.
-    let text = error.text(forPerson: console.isErrorTerminal && program == .etch) {
+    let text = error.text(for: console, as: program) {
       SuggestedCommand.Label.run.rawValue + $0.text
     }
     console.writeErrorLine("Error: \(text)")

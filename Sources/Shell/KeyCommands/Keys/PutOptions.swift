@@ -109,8 +109,8 @@ extension Arguments {
 extension Invocation {
   fileprivate func valueFromInput() async throws -> Data {
     func missingValue(cause: String? = nil, remedy: String) -> ShellError {
-      .badArguments(
-        command.arityMessage!, plainly: "put needs a key and a value", cause: cause, remedy: remedy, at: words[0])
+      .badArguments("put needs a key and a value", cause: cause, remedy: remedy, at: words[0])
+        .copyingEtcdctl(command.arityMessage)
     }
     guard let input = try await session.input.remainingBytes() else {
       throw missingValue(remedy: "use the form `put KEY VALUE`")

@@ -136,8 +136,8 @@ private struct LeaseGrantOptions: CommandOptions {
     let secondsFromDuration = arguments.conventions.extendsArguments ? Numbers.duration(word.text)?.wholeSeconds : nil
     guard let ttl = Int64(word.text) ?? secondsFromDuration else {
       throw ShellError.badArguments(
-        "bad TTL (strconv.ParseInt: parsing \"\(word.shown)\": invalid syntax)",
-        plainly: "\(word.shown) is not a valid TTL; use seconds (60) or a duration (1m30s)", at: word)
+        "\(word.shown) is not a valid TTL; use seconds (60) or a duration (1m30s)", at: word
+      ).copyingEtcdctl("bad TTL (strconv.ParseInt: parsing \"\(word.shown)\": invalid syntax)")
     }
     if ttl < 0 { throw ShellError.badArguments("bad TTL (\(ttl)): the TTL must not be negative", at: word) }
     seconds = ttl

@@ -108,8 +108,8 @@ private enum ElectOptions: CommandOptions {
     case (true, let proposal?): throw ShellError.badArguments("proposal given but -l is set", at: proposal)
     case (false, nil):
       throw ShellError.badArguments(
-        "no proposal argument but -l not set", plainly: "elect needs a proposal argument, or -l to observe the election"
-      )
+        "elect needs a proposal argument, or -l to observe the election"
+      ).copyingEtcdctl("no proposal argument but -l not set")
     }
   }
 }

@@ -19,7 +19,7 @@ struct KeyHint {
 
 extension Invocation {
   /// The error for a key that doesn't exist. On a terminal, it names the key as typed, and a similar key that exists.
-  /// Scripts get the text of etcdctl v2, which they may search for.
+  /// Scripts get the text of etcdctl v2 first, which they may search for.
   ///
   /// - Parameters:
   ///   - revision: the store's revision, which is part of the etcdctl v2 text.
@@ -28,7 +28,11 @@ extension Invocation {
     if let index = words.indices.first(where: { isPattern(at: $0) && words[$0].data == key }) {
       return noMatch(for: words[index])
     }
-    let forScript = V2Error.keyNotFound(key).error(at: revision, word: words.first)
+    var forScript = V2Error.keyNotFound(key).error(at: revision, word: words.first)
+    if let emptiness = emptiness(of: key, isDirectory: isDirectory) {
+      forScript.otherWordings = forScript.wordings
+      forScript.plainMessage = emptiness
+    }
     // A hint costs further requests, so look for a hint only if a person reads it or `assert --fails` may match it.
     guard personReadsResults || Command.isFailureExpected else { return forScript }
     let forPerson = await missingKeyWithHint(key, isDirectory: isDirectory)
@@ -37,17 +41,20 @@ extension Invocation {
     return error
   }
 
+  /// The message for a prefix or directory without keys; nil if the name stands for one key.
+  private func emptiness(of name: Data, isDirectory: Bool) -> String? {
+    if flags[Scope.prefix] { return "no key begins with \(quoted(name))" }
+    return isDirectory ? "\(quoted(DirectoryPath.prefix(of: name))) is empty" : nil
+  }
+
   private func missingKeyWithHint(_ key: Data, isDirectory: Bool) async -> ShellError {
     let name = quoted(key)
     var error = ShellError(
       "no key \(name)", plainly: "key \(name) not found", status: ExitStatus.conditionFailed,
       at: words.first)
-    if flags[Scope.prefix] {
-      error.message = "no key begins with \(name)"
-      error.plainMessage = error.message
-    } else if isDirectory {
-      error.message = "\(quoted(DirectoryPath.prefix(of: key))) is empty"
-      error.plainMessage = error.message
+    if let emptiness = emptiness(of: key, isDirectory: isDirectory) {
+      error.message = emptiness
+      error.plainMessage = emptiness
     }
     if let hint = await similarNameHint(for: key) {
       error.message += "; \(hint.matchableText)"

@@ -17,8 +17,8 @@ package enum V2Error {
 
   package func error(at revision: Int64, word: Word? = nil, remedy: String? = nil) -> ShellError {
     // The message begins with a space, because scripts match the two spaces in "Error:  100".
-    var error = ShellError(
-      " \(text) [\(revision)]", plainly: plainText, remedy: remedy, status: ExitStatus.conditionFailed, at: word)
+    var error = ShellError(plainText, remedy: remedy, status: ExitStatus.conditionFailed, at: word)
+      .copyingEtcdctl(" \(text) [\(revision)]")
     if case .valueDiffers(let key, let expected, let actual, isSecret: true) = self {
       // `assert --fails-with` can still match the message with the values unmasked.
       error.otherWordings =

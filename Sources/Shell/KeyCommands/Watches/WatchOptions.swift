@@ -82,10 +82,10 @@ struct WatchOptions {
       throw ShellError.badArguments("`range_end` and `--prefix` are mutually exclusive", at: arguments.words[1])
     default:
       throw ShellError.badArguments(
-        "bad number of arguments",
-        plainly: count == 0 ? "watch needs a key" : "watch takes at most two arguments: a key and a range end",
+        count == 0 ? "watch needs a key" : "watch takes at most two arguments: a key and a range end",
         remedy: "use the form `watch KEY [RANGE_END]`; to run a program for each event, put -- before its name",
-        at: arguments.words.last)
+        at: arguments.words.last
+      ).copyingEtcdctl("bad number of arguments")
     }
   }
 }

@@ -35,6 +35,8 @@ package indirect enum LineKind: Sendable {
 
   package var pasted: PastedCommand? { if case .client(let pasted) = self { pasted } else { nil } }
 
+  package var isForEtcdctl: Bool { pasted?.isForEtcdctl == true }
+
   private static let clientNames = ProgramName.allCases.map { Array($0.rawValue.utf8) }
   /// The keywords of a system shell that can stand before a command.
   private static let leadingWords: Set = ["if", "elif", "then", "else", "while", "until", "do", "{", "time", "exec"]

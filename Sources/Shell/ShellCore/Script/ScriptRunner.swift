@@ -46,6 +46,7 @@ package struct ScriptRunner {
     var isOver = false
     /// True after a refused line that ends with `&&`, `||` or `|`.
     var skipsNextLine = false
+    var isInEtcdctlLine = false
   }
 
   /// - Returns: the status of the first failure, or success.
@@ -94,6 +95,8 @@ package struct ScriptRunner {
     if !batch.isEmpty { await send(&batch, &outcome) }
     guard !outcome.isOver, begin(statement, &outcome) else { return }
     echo(statement)
+    outcome.isInEtcdctlLine = kind.isForEtcdctl
+    defer { outcome.isInEtcdctlLine = false }
     let isContinued = interpreter == nil && line.endsInOperator
     do {
       if interpreter == nil, try await !runbook.admit(line, of: kind) { return end(statement, with: nil, &outcome) }
@@ -275,7 +278,7 @@ package struct ScriptRunner {
       error.remedy = remedy
       error.commands = []
     }
-    let text = session.describe(error).drop { $0 == " " }
+    let text = session.describe(error, isEtcdctlLine: outcome.isInEtcdctlLine).drop { $0 == " " }
     session.console.writeErrorLine(errorPrefix(error, statement) + text)
     session.script[\.lastFailure] = error
     if outcome.status == ExitStatus.success { outcome.status = error.status }

@@ -1,13 +1,16 @@
 import Keyspace
 import EtcdAPI
 import ShellLanguage
+import ShellTerminal
 
 extension Session {
   private static let administrativeGroups: [Command.Group?] = [.members, .health, .maintenance, .auth]
 
   /// The error with its cause, remedy and suggested commands, as this session's user should see it.
-  package func describe(_ error: ShellError) -> String {
-    error.text(forPerson: console.isErrorTerminal && conventions.adaptsToTerminal, formatter: formatted)
+  ///
+  /// - Parameter isEtcdctlLine: true if the error comes from an `etcdctl` line that is no longer running.
+  package func describe(_ error: ShellError, isEtcdctlLine: Bool = false) -> String {
+    error.text(for: console, as: program, isEtcdctlLine: isEtcdctlLine || settings.isEtcdctlLine, formatter: formatted)
   }
 
   /// The labelled line that offers a command, written for the shell into which the user will paste it.
@@ -66,4 +69,15 @@ extension Session {
   }
 
   package func addingReplayAdvice(to remedy: String) -> String { replayAdvice.map { "\(remedy). \($0)" } ?? remedy }
+}
+
+extension ShellError {
+  /// A terminal gets the plain wording, a log gets both wordings, and whoever expects etcdctl gets only its wording.
+  package func text(
+    for console: Console, as program: ProgramName, isEtcdctlLine: Bool = false, formatter: SuggestedCommand.Formatter
+  ) -> String {
+    if program == .etch, console.isErrorTerminal { return text(forPerson: true, formatter: formatter) }
+    let error = program == .etch && !isEtcdctlLine ? explainedForLog : self
+    return error.text(forPerson: false, formatter: formatter)
+  }
 }

@@ -290,9 +290,8 @@ extension CommandTable.Parsed {
   func checkWords(_ first: Word) throws(ShellError) {
     if words.count < command.minimumWords {
       let missing = command.parameters.filter { !$0.isOptional }.dropFirst(words.count).map(\.usage)
-      let plainMessage = "\(command.name) needs \(missing.joined(separator: " "))"
-      throw .badArguments(
-        command.arityMessage ?? plainMessage, plainly: plainMessage, usage: command.usage, at: first)
+      throw .badArguments("\(command.name) needs \(missing.joined(separator: " "))", usage: command.usage, at: first)
+        .copyingEtcdctl(command.arityMessage)
     }
     // Allow extra words if the command takes several names, unless one of them is a separator such as `;`.
     if words.count > command.maximumWords, !command.takesSeveralNames || commandSeparator != nil {
@@ -330,8 +329,8 @@ extension CommandTable.Parsed {
 
   func tooManyArguments() -> ShellError {
     let extra = words[command.maximumWords]
-    let plainMessage = "\(command.name) does not take the extra argument \"\(extra.shown)\""
-    var error = ShellError.badArguments(command.arityMessage ?? plainMessage, plainly: plainMessage, at: extra)
+    let message = "\(command.name) does not take the extra argument \"\(extra.shown)\""
+    var error = ShellError.badArguments(message, at: extra).copyingEtcdctl(command.arityMessage)
     if let separator = commandSeparator {
       error.remedy = remedy(forSeparator: separator.text)
     } else {
