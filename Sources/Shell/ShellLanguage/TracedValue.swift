@@ -11,6 +11,10 @@ package enum SecretEvidence: Comparable, Sendable {
   case name
   /// The user has put the value into a variable for a credential, such as `DB_PASSWORD`.
   case variable
+
+  /// True if the evidence follows a value to other keys and variables. Appearance doesn't, because commit hashes and
+  /// IDs have it too.
+  package var isCarried: Bool { self > .appearance }
 }
 
 /// The value of a variable, with the facts that decide whether it stays hidden where it is used.
@@ -20,14 +24,19 @@ package struct TracedValue: Sendable, Equatable {
   package var evidence: SecretEvidence
   /// The keys that the value was read from. A later line may show that they hold secrets.
   package var sourceKeys: Set<[UInt8]>
+  /// The key whose whole value this is; nil if the value was computed or has another source.
+  package var copiedKey: [UInt8]?
 
-  package init(_ bytes: [UInt8], evidence: SecretEvidence = .none, sourceKeys: Set<[UInt8]> = []) {
+  package init(
+    _ bytes: [UInt8], evidence: SecretEvidence = .none, sourceKeys: Set<[UInt8]> = [], copiedKey: [UInt8]? = nil
+  ) {
     self.bytes = bytes
     self.evidence = evidence
     self.sourceKeys = sourceKeys
+    self.copiedKey = copiedKey
   }
 
-  package var isSecret: Bool { evidence != .none && !bytes.isEmpty }
+  package var isSecret: Bool { evidence.isCarried && !bytes.isEmpty }
 
   /// True if the value stands in the place of a secret, as when a CI system passes an unset password.
   package var isEmptySecret: Bool { evidence != .none && bytes.isEmpty }

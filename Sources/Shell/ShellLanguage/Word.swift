@@ -20,6 +20,7 @@ public struct Word: Sendable, Equatable {
     var quotedSource: [UInt8]?
     var losesCharacters = false
     var tracedValues: [TracedValue] = []
+    var variableName: String?
     var variableParts: [Range<Int>] = []
     var valueParts: [Range<Int>] = []
     var bareSymbols: [Bool]?
@@ -59,6 +60,12 @@ public struct Word: Sendable, Equatable {
   package var tracedValues: [TracedValue] {
     get { if case .of(let marks)? = marks { marks.tracedValues } else { [] } }
     set { unboxedMarks.tracedValues = newValue }
+  }
+
+  /// The name of the variable that has supplied the whole word; otherwise nil.
+  package var variableName: String? {
+    get { if case .of(let marks)? = marks { marks.variableName } else { nil } }
+    set { unboxedMarks.variableName = newValue }
   }
 
   public var hasSecretVariable: Bool { tracedValues.contains(where: \.isSecret) }

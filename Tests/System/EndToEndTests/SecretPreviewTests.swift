@@ -107,13 +107,55 @@ struct SecretPreviewTests {
   @Test(
     "A document that is only deleted, moved or copied lists no fields",
     arguments: [
-      "del /k", "mv /k /j", "cp /k /j", "cp /k /other", "let d = get /k\nput /j $d", "mv /k /i\nmv /i /j",
+      "del /k", "mv /k /j", "cp /k /j", "let d = get /k\nput /j $d", "mv /k /i\nmv /i /j",
       "let d = del /k --prev-kv",
     ])
   func wholeDocument(script: String) async throws {
     let seed = "put /k 'password: x\nunknown: plum77'\nput /other 'password: y\nunknown: z'"
     let lines = changedLines(in: try await run(script, seed: seed))
     #expect(!lines.isEmpty && lines.allSatisfy { $0.dropFirst() == "***" }, "\(lines)")
+  }
+
+  @Test(
+    "A copy over a document lists the names that a put would list, without values",
+    arguments: ["cp /k /other", "mv /k /other", "let d = get /k\nput /other $d", "get /k | put /other"],
+    [
+      ("password: x\nhost: plum77\nn: 1", "-password: ***|+password: ***|-host: ***|+host: ***"),
+      ("password: x\nZq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1: 1", "***"), ("password: y\nhost: a\nn: 1\nl: [plum77]", "+l[0]: ***"),
+    ])
+  func copiedDocument(script: String, example: (source: String, expected: String)) async throws {
+    let preview = try await run(script, seed: "put /k '\(example.source)'\nput /other 'password: y\nhost: a\nn: 1'")
+    let fields = changedLines(in: preview).filter { $0.dropFirst() != "***" }.joined(separator: "|")
+    #expect(fields == (example.expected == "***" ? "" : example.expected) && !preview.contains("plum77"), "\(preview)")
+  }
+
+  @Test(
+    "The source of a value that is written to a secret name is hidden too",
+    arguments: [
+      "mv /k /db/password", "cp /k /db/password\ndel /k", "let p = get /k\nput /db/password $p\ndel /k",
+      "let p = get /k\nlet q = echo $p\ntxn put /db/password $q\nput /j $p", "get /k | put /db/password\ndel /k",
+      "mv /k /j\nmv /j /db/password", "cp /k /j\ncp /k /db/password", "mv -r /d /secrets",
+      "put /db/password $NEW\nput /j $NEW", "put /db/password \"$NEW\"\nassert value(/other) = $NEW",
+    ])
+  func source(script: String) async throws {
+    let seed = "put /k earlier\nput /d/k earlier\nput /other 1"
+    let preview = try await run(script, "--dry-run -v NEW=earlier", seed: seed)
+    #expect(preview.contains("***") && !preview.contains("earlier"), "\(preview)")
+  }
+
+  @Test(
+    "An error shows a commit hash, but no stored value that may be a password",
+    arguments: [
+      ("9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "/web/version", true),
+      ("9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "/j", true),
+      ("2db74838-748e-47f7-8eea-3bb2339b473a", "/web/version", true),
+      ("Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1", "/web/version", false),
+      ("9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "/api_token", false), ("requirepass plum77", "/j", false),
+    ])
+  func appearance(value: String, key: String, isShown: Bool) async throws {
+    let text = try await run(
+      "let want = get /k\nassert value(\(key)) = $want", "", seed: "put /k '\(value)'\nput \(key) 1.4.2")
+    #expect(text.contains(value) == isShown && (!isShown || text.contains("1.4.2")), "\(text)")
   }
 
   @Test(
@@ -251,6 +293,9 @@ struct SecretPreviewTests {
       ("put /k $PW", "--dry-run -w ndjson -v PW=", #""value":"","#),
       ("put /web.env URL=https://h/Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1", "--dry-run", "+***"),
       ("put /build_id Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1==", "--dry-run", "+Zq7"),
+      ("cp /k /db/password\nrm /k", "", "PrevNode.Value: earlier"), ("put /pw $A\nset /j $A", "-v A=abc", "\nabc"),
+      ("put /pw \"x$A\"\nput /j $A", "--dry-run -v A=abc", "+abc"),
+      ("put /a true\ncp /a /use_password", "--dry-run", "+true"),
       ("put /k $TOKEN_TTL", "--dry-run -v TOKEN_TTL=60", "+60"),
       ("put /k $BUILD", "--dry-run -v BUILD=9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "+9f3a"),
       ("put /c $CONFIG", #"--dry-run -v 'CONFIG={"pool":1,"pw":"x"}'"#, "+pool: 1"),

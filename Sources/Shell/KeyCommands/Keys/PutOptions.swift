@@ -60,8 +60,7 @@ struct PutOptions: CommandOptions {
     if invocation.words.count > 1 {
       request.value = invocation.words[1].data
       if invocation.words[1].origin == .variable { try invocation.warnIfRecord(request.value, of: request.key) }
-      let variables = invocation.words[1].tracedValues
-      if !variables.isEmpty { invocation.traceWrite(of: request.value, to: request.key, from: variables) }
+      if !invocation.words[1].valueParts.isEmpty { invocation.traceWrite(of: invocation.words[1], to: request.key) }
     } else if !ignoresValue {
       request.value = try await invocation.valueFromInput()
       try invocation.warnIfRecord(request.value, of: request.key)

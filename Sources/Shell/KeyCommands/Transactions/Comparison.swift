@@ -105,7 +105,7 @@ package struct Comparison {
     let key = Quoting.quoted(compare.key)
     let valueTarget = isNumeric ? "number" : "value"
     return switch compare.target {
-    case .value where policy.hides(kv.value, named: compare.key): ("\(valueTarget)(\(key))", Secrets.mask)
+    case .value where policy.hidesInError(kv.value, named: compare.key): ("\(valueTarget)(\(key))", Secrets.mask)
     case .value where kv.value.count > 200: ("\(valueTarget)(\(key))", Quoting.shown(Array(kv.value)))  // Truncated.
     case .value: ("\(valueTarget)(\(key))", Quoting.quoted(kv.value))
     case .create: ("create(\(key))", "\(kv.createRevision)")

@@ -146,7 +146,7 @@ private struct V2Writer {
     request.value = Data(valueWord.bytes)
     if valueWord.origin == .variable { try invocation.warnIfRecord(request.value, of: request.key) }
     let variables = valueWord.tracedValues
-    invocation.traceWrite(of: request.value, to: request.key, from: variables)
+    invocation.traceWrite(of: valueWord, to: request.key)
     switch try await invocation.put(request, when: condition, leasedFor: try invocation.timeToLive()) {
     case nil: break  // A dry run.
     case .done(let response):
@@ -237,7 +237,8 @@ extension WriteCondition {
     case (.modified(let revision), let kv?): .revisionDiffers(key, expected: revision, actual: kv.modRevision)
     case (.value(let value), let kv?):
       .valueDiffers(
-        key, expected: value, actual: kv.value, isSecret: [value, kv.value].contains { policy.hides($0, named: key) })
+        key, expected: value, actual: kv.value,
+        isSecret: [value, kv.value].contains { policy.hidesInError($0, named: key) })
     }
   }
 }

@@ -12,8 +12,21 @@ extension Invocation {
   /// Limits the sources of a key that isn't known to be secret, because showing the key follows all of its links.
   private static let ordinarySourcesMax = 100
 
+  /// Records that the word, which may contain variables, is written to `key`.
+  package func traceWrite(of word: Word, to key: Data) {
+    if let name = word.variableName, Secrets.isSecretByName(word.data, at: key) {
+      session.changeVariables { $0.hide(name) }
+    }
+    if !word.tracedValues.isEmpty { traceWrite(of: word.data, to: key, from: word.tracedValues) }
+  }
+
   /// Records that `value`, which was built from `variables`, is written to `key`.
   package func traceWrite(of value: Data, to key: Data, from variables: [TracedValue]) {
+    for variable in variables {
+      if let source = variable.copiedKey, value.elementsEqual(variable.bytes) {
+        hide(source, ifCopyIsSecret: value, at: key)
+      }
+    }
     traceComparison(of: key, with: value, from: variables)
     // Link only variables with weak evidence, because one with at least `.name` evidence is already known to be secret.
     let sources = Set(variables.filter { $0.evidence < .name }.flatMap(\.sourceKeys))
@@ -38,6 +51,12 @@ extension Invocation {
     if let evidence = variables.filter(\.isEmptySecret).map(\.evidence).max() {
       session.script.changeSecretMarks { $0.mark(Array(key), on: evidence, except: value) }
     }
+  }
+
+  /// Hides `source` if its value is copied to a key whose name says that it is a secret.
+  fileprivate func hide(_ source: [UInt8], ifCopyIsSecret value: Data, at key: Data) {
+    guard Secrets.isSecretByName(value, at: key), !Secrets.isSecretName(source) else { return }
+    session.script.changeSecretMarks { $0.mark(originalsOf: value, from: source) }
   }
 
   fileprivate func link(_ key: Data, to sources: Set<[UInt8]>, copying copy: Data?, isSecret: Bool) {
@@ -77,6 +96,10 @@ package struct RenamingTrace {
     let oldName = source + key.dropFirst(target.count)
     var evidence = script[\.secretMarks].evidence(at: oldName)
     count += 1
+    // A dry run prints the old value of every moved key.
+    if isCopy, count <= Self.keysMax || invocation.session.settings.writes.isDryRun {
+      invocation.hide(Array(oldName), ifCopyIsSecret: value, at: key)
+    }
     if count <= Self.keysMax {
       evidence = max(evidence, Secrets.evidence(for: value, lostByRenaming: oldName, to: key))
       let isSecret = invocation.secretPolicy.markedEvidence(for: value, named: oldName) != .none
@@ -84,6 +107,6 @@ package struct RenamingTrace {
     } else if count == Self.keysMax + 1 {
       script.changeSecretMarks { $0.link(prefix: Array(target), to: Array(source), isCopy: isCopy) }
     }
-    if evidence != .none { script.changeSecretMarks { $0.mark(Array(key), on: evidence) } }
+    if evidence.isCarried { script.changeSecretMarks { $0.mark(Array(key), on: evidence) } }
   }
 }

@@ -146,7 +146,9 @@ extension SecretFinder {
 
   func secretValue(_ item: Item, named name: [UInt8]) -> [Secret] {
     if showsValues || item.word.isVariable { return [] }
-    return item.word.hasSecretVariable || Secrets.isSecret(item.word.data, named: name) ? item.secret() : []
+    if item.word.hasSecretVariable { return item.secret() }
+    if showsCommitHashes, Secrets.isPlainCommitHash(item.word.data, named: name) { return [] }
+    return Secrets.isSecret(item.word.data, named: name) ? item.secret() : []
   }
 
   /// The words that were built from a secret variable, except for the names of keys and files.

@@ -45,6 +45,7 @@ package struct SecretFinder {
   package var suspectsTypos = true
   /// True to find only the passwords of logins.
   package var showsValues = false
+  var showsCommitHashes = false
   private var depth = 0
 
   /// Commands that are nested more deeply count as secret, since following them could exhaust the stack.

@@ -16,6 +16,7 @@ package struct SecretMask {
   package init(_ words: [Word], table: CommandTable, showsValues: Bool = false) {
     var finder = SecretFinder(table: table)
     finder.showsValues = showsValues
+    finder.showsCommitHashes = true
     let found = finder.secrets(in: words)
     let secretIndices = Set(found.map(\.index))
     let otherWords = words.indices.filter { !secretIndices.contains($0) }.map { words[$0] }

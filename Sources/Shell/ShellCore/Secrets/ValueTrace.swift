@@ -17,6 +17,8 @@ package final class ValueTrace: Sendable {
     /// The evidence from secret variables that are empty, such as an unset password.
     var inEmptyValues = SecretEvidence.none
     var sourceKeys: Set<[UInt8]> = []
+    /// The last value that was printed, if it is the whole value of a key.
+    var lastCopy: (key: [UInt8], value: Data)?
     /// The values of the first document's fields that etch leaves unmasked when it previews a change to that document.
     var visibleFields: Set<[UInt8]> = []
     var examinedCount = 0
@@ -50,12 +52,14 @@ package final class ValueTrace: Sendable {
     if evidence == .none, state.inEmptyValues != .none {
       return TracedValue([], evidence: state.inEmptyValues, sourceKeys: state.sourceKeys)
     }
-    return TracedValue(output, evidence: evidence, sourceKeys: state.sourceKeys)
+    let copiedKey = state.lastCopy.flatMap { $0.value.elementsEqual(output) ? $0.key : nil }
+    return TracedValue(output, evidence: evidence, sourceKeys: state.sourceKeys, copiedKey: copiedKey)
   }
 
   fileprivate func add(_ variable: TracedValue) {
     state.withLock { state in
       state.sourceKeys.formUnion(variable.sourceKeys)
+      if let key = variable.copiedKey { state.lastCopy = (key, Data(variable.bytes)) }
       if variable.bytes.isEmpty {
         state.inEmptyValues = max(state.inEmptyValues, variable.evidence)
       } else {
@@ -75,6 +79,7 @@ package final class ValueTrace: Sendable {
       state.examinedCount += 1
       state.examinedBytes += kv.value.count
       state.sourceKeys.insert(Array(kv.key))
+      state.lastCopy = (Array(kv.key), kv.value)
       Self.add(Secrets.evidence(for: kv.value, named: kv.key), for: kv.value, to: &state)
       if passesThroughProgram, state.examinedCount == 1, state.inDocuments != .none {
         state.visibleFields = policy.changedFields(from: nil, to: kv.value, named: kv.key)?.visibleValues ?? []

@@ -54,10 +54,20 @@ package struct Variables: Sendable {
     var trace = trace ?? TracedValue(value)
     let ownEvidence = Secrets.evidence(forVariable: name, holding: Data(value))
     if ownEvidence != .none {
-      trace = TracedValue(value, evidence: max(ownEvidence, trace.evidence), sourceKeys: trace.sourceKeys)
+      trace.bytes = value
+      trace.evidence = max(ownEvidence, trace.evidence)
     }
     let needsTracing = trace.evidence != .none || !trace.sourceKeys.isEmpty
     traced[name] = needsTracing ? trace : nil
+  }
+
+  /// Hides the variable from now on, because it has been written to a key with a secret name.
+  mutating func hide(_ name: String) {
+    guard let value = values[name] else { return }
+    var trace = traced[name] ?? TracedValue(value)
+    trace.bytes = value
+    trace.evidence = max(trace.evidence, .name)
+    traced[name] = trace
   }
 
   /// The names of the secret variables, marked like secret keys, so that Tab completion hides their values.
@@ -75,12 +85,14 @@ package struct Variables: Sendable {
   /// Replaces the variables in a word by their values.
   func replace(in word: inout Word, keepingJSON keepsJSON: Bool) throws(ShellError) {
     if !traced.isEmpty { word.tracedValues += word.references.compactMap { traced[$0.name] } }
+    let wholeVariable = word.isVariable ? word.references[0].name : nil
     var isOpenEnded = false
     try word.replaceVariables(keepingJSON: keepsJSON) { name, word throws(ShellError) in
       isOpenEnded = openEnded.contains(name)
       if let value = values[name] { return value }
       throw unknown(name, in: word)
     }
+    if wholeVariable != nil { word.variableName = wholeVariable }
     // If the last value ended in an empty variable, add an empty part, so that the checks for empty variables find it.
     if isOpenEnded, let end = word.valueParts.last?.upperBound { word.valueParts.append(end..<end) }
   }

@@ -47,6 +47,16 @@ package struct MaskedFields {
     return parts.joined(separator: "; ")
   }
 
+  /// The same fields, with every value masked.
+  var withoutValues: MaskedFields {
+    let mask = Document.plain(Secrets.mask)
+    var fields = self
+    fields.changes = changes.map {
+      FieldChange(path: $0.path, old: $0.old.map { _ in mask }, new: $0.new.map { _ in mask })
+    }
+    return fields
+  }
+
   /// The new values that are not masked.
   package var visibleValues: Set<[UInt8]> {
     Set(changes.compactMap { $0.new?.bytes }).subtracting([Array(Secrets.mask.utf8)])

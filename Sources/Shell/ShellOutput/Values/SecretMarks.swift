@@ -58,6 +58,17 @@ package struct SecretMarks: Sendable {
     emptySecretWrites[key] = writes
   }
 
+  /// Hides the key that held `value`, and the keys from which that key had it as an unchanged copy.
+  package mutating func mark(originalsOf value: Data, from key: Key) {
+    let fingerprint = value.fingerprint()
+    var pending = [key]
+    while let key = pending.popLast() {
+      guard evidence(at: key) < .name else { continue }
+      mark(key, on: .name)
+      if let sources = keyLinks[key], sources.copyFingerprint == fingerprint { pending += sources.keys }
+    }
+  }
+
   /// Records that the key's value came from the keys `sources`. `copy` is the new value, if it was copied unchanged.
   package mutating func link(_ key: Key, to sources: Set<Key>, copying copy: Data?) {
     keyLinks[key, default: Sources()].keys.formUnion(sources.subtracting([key]))
@@ -86,7 +97,7 @@ package struct SecretMarks: Sendable {
     if keyLinks.isEmpty, prefixLinks.isEmpty { return .none }
     let (sources, formerNames) = ancestors(of: Array(key))
     let fromNames = formerNames.map { Secrets.evidence(for: value, lostByRenaming: $0, to: key) }
-    return (sources.map { evidence(at: $0) } + fromNames).max() ?? .none
+    return (sources.map { evidence(at: $0) } + fromNames.filter(\.isCarried)).max() ?? .none
   }
 
   /// If an empty secret was written to this key or its sources, their other values probably hold the real secret.

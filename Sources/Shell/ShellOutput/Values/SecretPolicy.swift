@@ -20,6 +20,10 @@ package struct SecretPolicy: Sendable {
     isSecret(value, named: name, on: minimum) || mayHoldOldSecret(value, named: name, on: minimum)
   }
 
+  package func hidesInError(_ value: Data, named key: Data) -> Bool {
+    hides(value, named: key, on: Secrets.isPlainCommitHash(value, named: key) ? .token : .appearance)
+  }
+
   /// Returns which sides of a change to hide. If either side is a secret, both are hidden unless they are empty.
   package func hiddenSides(from old: Data?, to new: Data?, named key: Data, on minimum: SecretEvidence = .appearance)
     -> (old: Bool, new: Bool)
@@ -47,14 +51,17 @@ package struct SecretPolicy: Sendable {
 
   /// The changed fields of a hidden value, with secrets masked. Returns nil if the whole change must stay hidden.
   ///
-  /// A deleted or copied document lists no fields, because it may have passwords that etch doesn't recognise.
+  /// A deleted or copied document may have passwords that etch doesn't recognise. So it lists no fields, except that a
+  /// copy over another document lists the names of those that differ.
   package func changedFields(from old: Data?, to new: Data?, named key: Data, on minimum: SecretEvidence = .appearance)
     -> MaskedFields?
   {
-    // Give up if the key's name is secret, or the new value is a copy, came from a secret, or may be an old secret.
-    guard let new, !Secrets.isSecretName(key), !marks.isCopy(new, at: Array(key)),
-      marks.inheritedEvidence(for: new, at: key) < minimum, !mayHoldOldSecret(new, named: key, on: minimum)
+    // Give up if the key's name is secret, or the new value came from a secret or may be an old secret.
+    guard let new, !Secrets.isSecretName(key), marks.inheritedEvidence(for: new, at: key) < minimum,
+      !mayHoldOldSecret(new, named: key, on: minimum)
     else { return nil }
+    let isCopy = marks.isCopy(new, at: Array(key))
+    if isCopy, old == nil { return nil }
     var inserted = marks.secrets(at: Array(key), withAtLeast: minimum)  // Secrets that came from variables.
     if inserted.isEmpty, marks.evidence(at: key) >= minimum { return nil }  // The whole value is marked.
     if let old {
@@ -62,7 +69,8 @@ package struct SecretPolicy: Sendable {
       // Pass on the empty secret, so that `MaskedFields` hides the old fields that may have held the real one.
       if mayHoldOldSecret(old, named: key, on: minimum) { inserted.append([]) }
     }
-    return MaskedFields(from: old, to: new, named: key, inserted: inserted)
+    let fields = MaskedFields(from: old, to: new, named: key, inserted: inserted)
+    return isCopy ? fields?.withoutValues : fields
   }
 
   private func isSecret(_ value: Data, named name: some Collection<UInt8>, on minimum: SecretEvidence) -> Bool {

@@ -36,6 +36,18 @@ package enum Secrets {
   /// True if the name alone suggests a secret. Use it when the value is not known.
   package static func isSecretName(_ name: some Collection<UInt8>) -> Bool { SecretName(name).suggestsSecret }
 
+  /// True for a commit hash that only looks like a secret. Errors show it, as they are of little use without it.
+  package static func isPlainCommitHash(_ value: Data, named name: some Collection<UInt8>) -> Bool {
+    let text = value.trimmed
+    return text.count == 40 && text.allSatisfy("0123456789abcdef".utf8.contains)
+      && evidence(for: value, named: name) < .token
+  }
+
+  /// True if the key's name makes this value a secret. That excludes values such as `true` and paths.
+  package static func isSecretByName(_ value: Data, at key: Data) -> Bool {
+    isSecretName(key) && evidence(for: value, named: key) == .name
+  }
+
   package static func evidence(for value: Data, named name: some Collection<UInt8>) -> SecretEvidence {
     let kind = SecretName(name)
     if let object = KubernetesObject(value) {
