@@ -57,7 +57,10 @@ struct CarryOverTests {
       if outcome.errors.contains("write it like this") {
         counts["offered", default: 0] += 1
         #expect(keys == untouched, "\(line)")
-        #expect(try await run(offered, in: .script).keys == typed, "\(line)\n\(offered)")
+        let retry = try await run(offered, in: .script)
+        // The prompt's user agrees to every question, but a script must refuse.
+        let needsAnswer = retry.outcome.status != 0 && retry.outcome.errors.contains("use `put --yes`")
+        #expect(retry.keys == typed || needsAnswer, "\(line)\n\(offered)")
       } else if keys == typed {
         counts[keys == untouched ? "no change" : "same change", default: 0] += 1
       } else if outcome.status != 0 {
