@@ -103,7 +103,7 @@ public struct Tokenizer {
   /// The index in `words` of a `!` that counts as an ordinary word for now, because a space followed it.
   private var spacedSystemLineIndex: Int?
   /// The state of a system line that backslashes have continued, and the number of bytes that it has read.
-  private var continuedSystemLine: (ending: SystemLineEnding, count: Int)?
+  private var continuedSystemLine: (ending: SystemLineScanner, count: Int)?
 
   /// The size limit. A longer statement is a mistake, such as an unclosed quote; etcd refuses requests over 1.5 MiB.
   public static let statementLimit = SizeLimit.standard.bytes
@@ -612,7 +612,7 @@ public struct Tokenizer {
 
   /// Ends a line of the system shell's text. If that shell would read on, removes the final backslash and returns true.
   private mutating func continueSystemLine() -> Bool {
-    var (ending, count) = continuedSystemLine.take() ?? (SystemLineEnding(), 0)
+    var (ending, count) = continuedSystemLine.take() ?? (SystemLineScanner(), 0)
     if current.count > count, current.last == UInt8(ascii: "\r") { current.removeLast() }
     ending.read(current[count...])
     guard ending.isEscaping else { return false }

@@ -31,7 +31,7 @@ struct PutPipelineTests {
     "It writes nothing unless every program succeeds with a valid value",
     arguments: [
       "false", "false | echo {}", "no-such-program", "true", "echo null", "sed s/}//", "sh -c 'echo {}; exit 3'",
-      "sh -c 'echo {}; exit $((3))' | cat",
+      "sh -c 'echo {}; exit $((3))' | cat", "false $((1|2)) | echo {}", "false 2>/dev/null | echo {}",
     ], modes)
   func fails(programs: String, mode: Session.Mode) async throws {
     let stage = try await stage(mode)

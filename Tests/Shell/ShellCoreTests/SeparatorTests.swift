@@ -74,6 +74,18 @@ struct SeparatorTests {
     #expect(outcome.status == 0 && outcome.output == example.value + "\n", "\(outcome)")
   }
 
+  @Test(
+    "The check of a pipeline leaves nested quotes and arithmetic as they are",
+    arguments: [
+      (#""$(echo '[[' | grep -cE "a|.")""#, "1"), (#""$((1+1)) $(echo "a|b")""#, "2 a|b"),
+      ("$((1|2)) $(((1)|4))", "3 5"),
+      (#""$(case a in a) echo "y|z";; esac)""#, "y|z"), (#""$(echo "a|b")""#, "a|b"), ("`echo a | tr a b`", "b"),
+    ])
+  func checked(arguments: String, expected: String) async throws {
+    let outcome = try await run(":set strict on\nlet v = !echo \(arguments) | cat\nlet v").0
+    #expect(outcome.status == 0 && outcome.output == expected + "\n", "\(outcome)")
+  }
+
   @Test("A file that ends after the backslash runs no part of that line", arguments: ["", "\n", "\r\n"])
   func truncated(ending: String) async throws {
     let outcome = try await runScript("let v = !echo a \\" + ending)

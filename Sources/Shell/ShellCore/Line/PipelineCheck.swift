@@ -29,12 +29,12 @@ struct PipelineCheck: Sendable {
     """
 
   /// Turns `a | head` into `{ etch_mark FILE; a || etch_check $? 'a' '' FILE; } | etch_read FILE head`.
-  init(_ line: String, _ outline: SystemLineOutline) {
+  init(_ line: String, checking commands: [Range<Int>], readerStarts: Set<Int>) {
     var bytes = Array(line.utf8)
     var directory: String?
     var markers: [Int: String] = [:]  // The path of each reader's marker file, by the reader's byte offset.
     var insertions: [Int: String] = [:]  // The text to insert, by byte offset.
-    for range in outline.pipedCommands {
+    for range in commands {
       let command = String(decoding: bytes[range], as: UTF8.self)
       let rest = String(decoding: bytes[range.upperBound...], as: UTF8.self)
       var opening = " { "
@@ -43,7 +43,7 @@ struct PipelineCheck: Sendable {
       if let beforeReader = rest.prefixMatch(of: /[^;&]*?\|(?=\s*(?:head\b|grep -\w*[qm]))/)?.output {
         let reader = range.upperBound + beforeReader.utf8.count
         directory = directory ?? UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")
-        if let directory, outline.readerStarts.contains(reader) { markers[reader] = "\(directory)/\(reader)" }
+        if let directory, readerStarts.contains(reader) { markers[reader] = "\(directory)/\(reader)" }
         // Without a marker file, use /dev/null. It is always empty, so the reader is assumed to have exited.
         marker = Self.quoted(markers[reader] ?? "/dev/null")
         opening += "etch_mark \(marker); "

@@ -73,6 +73,14 @@ package struct SystemLine: Sendable {
 
   var isWait: Bool { text.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace) == ["wait"] }
 
-  /// Nil if the line has no pipeline to check.
-  func makePipelineCheck() -> PipelineCheck? { outline.pipedCommands.isEmpty ? nil : PipelineCheck(text, outline) }
+  /// Nil if the line has no pipeline to check, or the settings ask for no check.
+  func makePipelineCheck(under settings: Settings) -> PipelineCheck? {
+    guard settings.checksPipelines else { return nil }
+    // `2>/dev/null` says that the user expects a program to fail. Its incomplete output must still not be stored.
+    let bytes = Array(text.utf8)
+    let commands = outline.pipedCommands.filter { range in
+      settings.isPipelineStored || !String(decoding: bytes[range], as: UTF8.self).contains(/2>\s*\/dev\/null/)
+    }
+    return commands.isEmpty ? nil : PipelineCheck(text, checking: commands, readerStarts: outline.readerStarts)
+  }
 }

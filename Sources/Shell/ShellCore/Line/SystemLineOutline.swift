@@ -24,23 +24,25 @@ struct SystemLineOutline: Sendable {
   init(_ text: String) {
     let bytes = Array(text.utf8) + [UInt8(ascii: "\n")]
     var levels = [Level(listStart: 0, commandStart: 0)]
-    var quote: UInt8?
+    var scanner = SystemLineScanner()
     var targetStart: Int?  // The position after a `>` whose file name has not ended yet.
     // Stop looking for pipes at `case`, `((`, `[[`, a function or a here-document, which would need a real parser.
     let unsupported = text.matches(of: /(^|[\s;(])case\s|\(\(|\(\s*\)|<<|\[\[/)
     let unsupportedStarts = Set(unsupported.map { text.utf8[..<$0.range.lowerBound].count })
     var isUnsupported = false
-    var isEscaped = false
+    var arithmeticDepth: Int?  // The scanner's depth within `$((…))`, where `|` is no pipe.
     var isFirstList = true
     for (index, byte) in bytes.enumerated() {
       let previousByte = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
-      if quote == nil, unsupportedStarts.contains(index) { isUnsupported = true }
-      if isEscaped || (byte == UInt8(ascii: "\\") && quote != UInt8(ascii: "'")) {
-        isEscaped.toggle()
-      } else if quote != nil {
-        if byte == quote { quote = nil }
-      } else if "'\"`".utf8.contains(byte) {
-        quote = byte
+      if let depth = arithmeticDepth, scanner.depth < depth { arithmeticDepth = nil }
+      if !scanner.isInText, arithmeticDepth == nil, unsupportedStarts.contains(index) {
+        let isArithmetic = previousByte == UInt8(ascii: "$") && bytes[index...].starts(with: "((".utf8)
+        if isArithmetic { arithmeticDepth = scanner.depth + 1 } else { isUnsupported = true }
+      }
+      let isQuoted = scanner.isEscaping || scanner.isInQuotes
+      scanner.read(byte)
+      if isQuoted {
+        continue
       } else if byte == UInt8(ascii: "#"), RequestLine.isBlank(previousByte) {  // A comment ends the line.
         return
       } else if " \t\n;&|<>()".utf8.contains(byte) {
@@ -52,7 +54,7 @@ struct SystemLineOutline: Sendable {
         }
         if byte == UInt8(ascii: ">") { targetStart = index + 1 }
         if byte == UInt8(ascii: "\n") { return }
-        if isUnsupported { continue }
+        if isUnsupported || arithmeticDepth != nil { continue }
         if byte == UInt8(ascii: "(") {
           levels.append(
             Level(listStart: index + 1, commandStart: index + 1, isTested: levels[levels.count - 1].isTested))
@@ -100,8 +102,7 @@ struct SystemLineOutline: Sendable {
       pipedCommands.removeAll { [start = level.listStart] in $0.lowerBound >= start }
     } else if separator == UInt8(ascii: "|") {
       readerStarts.insert(index + 1)
-      // Skip a program with `2>/dev/null`, because the user expects it to fail.
-      if !level.isTested, start < index, !command.contains(/2>\s*\/dev\/null/) { pipedCommands.append(start..<index) }
+      if !level.isTested, start < index { pipedCommands.append(start..<index) }
     } else if !isDoubled {  // A single `;` or `&` ends the list, and with it the effect of `!`.
       level.listStart = index + 1
       if keywords.contains("!") { level.isTested = false }

@@ -31,7 +31,7 @@ extension Session {
       return ExitStatus.success
     }
     let variables = try programVariables(for: line)
-    let check = settings.checksPipelines ? line.makePipelineCheck() : nil
+    let check = line.makePipelineCheck(under: settings)
     defer { check?.removeFiles() }
     console.lendTerminal()
     defer { console.takeTerminalBack() }
@@ -44,7 +44,7 @@ extension Session {
 
   private func startInBackground(_ line: SystemLine) throws(ShellError) {
     let variables = try programVariables(for: line)
-    let check = settings.checksPipelines ? line.makePipelineCheck() : nil
+    let check = line.makePipelineCheck(under: settings)
     // The wrapping shell waits for the program in order to report its status. It ignores Ctrl-C, because etch stops it,
     // and closes its own output, so that only the program can keep etch's output open.
     let text = "trap '' INT; \(check?.text ?? line.text)\nexec >/dev/null 2>&1; wait $!"

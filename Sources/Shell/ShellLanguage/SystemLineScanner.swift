@@ -1,5 +1,5 @@
-/// Follows the quotes and the comment in a line for the system shell, to tell whether that shell would read another line.
-public struct SystemLineEnding {
+/// Follows the quotes, parentheses and comment in a line for the system shell.
+public struct SystemLineScanner {
   /// The open quotes and parentheses, innermost last. `"$(` begins a new context, in which quotes nest.
   private var openings: [UInt8] = []
   private var previous = UInt8(ascii: " ")
@@ -7,12 +7,19 @@ public struct SystemLineEnding {
   private var isInComment = false
   /// The unquoted `&` and `|` after the last word.
   private var signs: [UInt8] = []
-  /// True if the text ends in a backslash that joins it with the next line.
-  private(set) var isEscaping = false
+  /// True after a backslash that escapes the next byte, or joins the line with the next one.
+  public private(set) var isEscaping = false
 
-  init() {}
+  public init() {}
 
   public init(_ text: String) { read(text.utf8) }
+
+  /// The number of open quotes and parentheses.
+  public var depth: Int { openings.count }
+  /// True within quotes, even in the command of `"$(…)"`.
+  public var isInQuotes: Bool { openings.contains { $0 != UInt8(ascii: "(") } }
+  /// True if the next byte is text, and not the syntax of a command.
+  public var isInText: Bool { isEscaping || openings.last.map { $0 != UInt8(ascii: "(") } ?? false }
 
   /// The unquoted `&&`, `||` or `|` at the end; nil if there is none.
   public var trailingOperator: String? {
@@ -23,7 +30,7 @@ public struct SystemLineEnding {
     for byte in bytes { read(byte) }
   }
 
-  private mutating func read(_ byte: UInt8) {
+  public mutating func read(_ byte: UInt8) {
     if isInComment {
       isInComment = byte != UInt8(ascii: "\n")
     } else if isEscaping {
@@ -49,7 +56,7 @@ public struct SystemLineEnding {
       signs.append(byte)
       isAtWordStart = true
     default:
-      if "'\"(".utf8.contains(byte) { openings.append(byte) }
+      if "'\"`(".utf8.contains(byte) { openings.append(byte) }
       if byte == UInt8(ascii: ")") { _ = openings.popLast() }
       continueWord(with: byte)
       isAtWordStart = byte == UInt8(ascii: ";")
