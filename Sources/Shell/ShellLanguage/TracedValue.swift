@@ -3,6 +3,8 @@ package enum SecretEvidence: Comparable, Sendable {
   case none
   /// The value looks generated, or mentions a credential.
   case appearance
+  /// The name of a key or field is in a topic such as `/auth/`, which often has credentials.
+  case topic
   /// The value contains a long run of random letters and digits, unlike a commit hash or a UUID.
   case token
   /// The value assigns or contains a credential.
@@ -12,8 +14,8 @@ package enum SecretEvidence: Comparable, Sendable {
   /// The user has put the value into a variable for a credential, such as `DB_PASSWORD`.
   case variable
 
-  /// True if the evidence follows a value to other keys and variables. Appearance doesn't, because commit hashes and
-  /// IDs have it too.
+  /// True if the evidence follows a value to other keys and variables. Appearance doesn't: commit hashes and IDs have
+  /// it too, and it can be judged again wherever the value goes.
   package var isCarried: Bool { self > .appearance }
 }
 

@@ -159,6 +159,14 @@ struct SecretPreviewTests {
   }
 
   @Test(
+    "A value that is hidden for its directory stays hidden elsewhere",
+    arguments: ["let p = get /auth/admin\nassert value(/k) = $p", "cp /auth/admin /k\nassert value(/k) = x"])
+  func topic(script: String) async throws {
+    let text = try await run(script, "", seed: "put /auth/admin plum77\nput /k 1")
+    #expect(text.contains("***") && !text.contains("plum77"), "\(text)")
+  }
+
+  @Test(
     "A document that is read and then changed lists its fields",
     arguments: [
       "let d = get /k | sed s/1/2/\nput /k $d", "let d = get /k\nlet e = !echo \"$d\" | sed s/1/2/\nput /k $e",

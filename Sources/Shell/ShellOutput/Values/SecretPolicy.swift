@@ -21,7 +21,7 @@ package struct SecretPolicy: Sendable {
   }
 
   package func hidesInError(_ value: Data, named key: Data) -> Bool {
-    hides(value, named: key, on: Secrets.isPlainCommitHash(value, named: key) ? .token : .appearance)
+    hides(value, named: key, on: Secrets.isPlainCommitHash(value, named: key) ? .topic : .appearance)
   }
 
   /// Returns which sides of a change to hide. If either side is a secret, both are hidden unless they are empty.

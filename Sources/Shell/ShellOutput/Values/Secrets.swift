@@ -5,8 +5,9 @@ import StoredValues
 /// Decides which values to hide from a user who has not asked to see them, from logs and from the history.
 ///
 /// Anything doubtful is hidden, since `get` always shows the value. The reason to hide a value is its evidence. From
-/// weak to strong, that is `.appearance` (looks generated), `.token` (has a long random run), `.content` (contains a
-/// credential), `.name` (has a credential's name) or `.variable` (was put into a variable for a credential).
+/// weak to strong, that is `.appearance` (looks generated), `.topic` (is stored among credentials), `.token` (has a
+/// long random run), `.content` (contains a credential),
+/// `.name` (has a credential's name) or `.variable` (was put into a variable for a credential).
 package enum Secrets {
   package static let mask = "***"
   /// The maximum size of a value that is inspected. Larger values would take too long.
@@ -40,7 +41,7 @@ package enum Secrets {
   package static func isPlainCommitHash(_ value: Data, named name: some Collection<UInt8>) -> Bool {
     let text = value.trimmed
     return text.count == 40 && text.allSatisfy("0123456789abcdef".utf8.contains)
-      && evidence(for: value, named: name) < .token
+      && evidence(for: value, named: name) <= .appearance
   }
 
   /// True if the key's name makes this value a secret. That excludes values such as `true` and paths.
@@ -58,7 +59,9 @@ package enum Secrets {
     if let document = jsonDocument(in: value, named: name) { return evidence(inFieldsOf: document, at: name) }
     let found = max(EncryptedValue(value) == nil ? .none : .content, evidence(inText: Array(value), kind))
     // Parse suspicious YAML, because only its structure shows that `name: DB_PASSWORD` labels the next line.
-    guard found == .appearance, case .yaml(let document) = StructuredValue(value) else { return found }
+    guard found == .appearance || found == .topic, case .yaml(let document) = StructuredValue(value) else {
+      return found
+    }
     return max(found, evidence(inFieldsOf: document, at: name))
   }
 
@@ -123,7 +126,8 @@ package enum Secrets {
     if hasToken { return max(.token, evidence(inAssignmentsOf: bytes)) }
     let head = String(decoding: Array(pieces.prefix(headLength).joined(separator: " ".utf8)), as: UTF8.self)
     let looksGenerated = name != .identifier && hasGeneratedToken(head.prefix(headLength))
-    return max(evidence(inAssignmentsOf: bytes), hasSecretName || looksGenerated ? .appearance : .none)
+    if hasSecretName { return max(.topic, evidence(inAssignmentsOf: bytes)) }
+    return max(evidence(inAssignmentsOf: bytes), looksGenerated ? .appearance : .none)
   }
 
   /// True if the name suggests a credential, and the value doesn't rule that out. A password may well be `1234`.
