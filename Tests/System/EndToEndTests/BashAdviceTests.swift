@@ -17,6 +17,9 @@ struct BashAdviceTests {
     arguments: [
       ("get /flag || put /flag default", "txn if version(KEY) = 0 then put"), ("get /flag ||", "--missing-ok"),
       ("role add app || true", "--exists-ok"), ("put /a 1 && put /b 1 || put /c 1", "--keep-going"),
+      (":set keep-going on\nget /a | cat | put /a && del /b", ":set keep-going off"),
+      ("watch /a -- true && put /b 1", "sh -c"),
+      (":set keep-going on\nget /a > out &&\ndel /a", ":set keep-going off"),
       ("lock /l -- true || put /failed 1", "txn if"),
       (":set keep-going on\nassert version(/a) = 1 && put /b 1", ":set keep-going off"),
     ])
@@ -51,6 +54,7 @@ struct BashAdviceTests {
       ("put /a/k 1\nput /b/k 2\ndiff /a/ /b/", ":set patterns on"), ("assert /k == x", "value(/app/port) = "),
       ("wait /ready", "assert 'version(KEY) > 0' --within"), ("rm -rf /app", "put ! before it"),
       ("rm -rf /app", "run: rm -r /app"), ("put /a 1\nget /a | put /b 1", "without a value"),
+      ("put /a 1\nget /a | cat|put /b", "end the line with"),
     ])
   func firstDraft(script: String, expected: String) async throws {
     #expect(try await errors(of: script).contains(expected))

@@ -74,9 +74,11 @@ extension LineReader {
       return
     }
     refusedOperator = word
+    // A line after a watch would never run.
+    let mayBeSplit = isOnlyInEtch && !parsed.effects.contains(.keepsRunning)
     throw .badArguments(
       "\(word.text) would be passed to the program as an argument",
-      remedy: isOnlyInEtch ? parsed.remedy(forSeparator: word.text) : "\(shell); to pass `\(word.text)` on, quote it",
+      remedy: mayBeSplit ? parsed.remedy(forSeparator: word.text) : "\(shell); to pass `\(word.text)` on, quote it",
       at: word)
   }
 }
@@ -92,8 +94,8 @@ extension CommandTable.Parsed {
         "to accept an existing name, add --exists-ok"
       } else if command.flags.contains(where: { $0.name == "missing-ok" }) {
         """
-        to accept a missing key, add --missing-ok; to create it, use `txn if version(KEY) = 0 then put KEY VALUE`, or \
-        `put --if-absent`, which fails if it exists
+        add --missing-ok, or write a default with `txn if version(KEY) = 0 then put KEY VALUE` (`put --if-absent` \
+        fails if the key exists)
         """
       } else {
         "for a conditional write, use `txn if`; to continue after errors, use --keep-going"

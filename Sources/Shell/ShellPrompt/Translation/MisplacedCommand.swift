@@ -3,10 +3,8 @@ import ShellLanguage
 
 /// An etch command in the part of a line that the system shell runs. In `get k > f && rm k`, `rm` would delete a file.
 struct MisplacedCommand {
-  private let name: String
+  let name: String
   private let separator: Substring
-
-  static let remedyForPut = "end the line with ` | put KEY`, without a value, as in `get KEY | jq .port=81 | put KEY`"
 
   /// These mean the same in etch and in the system shell.
   private static let equivalents: Set = ["echo", "sleep", "clear"]
@@ -51,7 +49,7 @@ struct MisplacedCommand {
     default: return "enter `\(name)` on its own line; \(systemProgram)"
     }
     switch name {
-    case "put", "set": return Self.remedyForPut
+    case "put", "set": return "end the line with ` | put KEY`, without a value, as in `get KEY | jq .port=81 | put KEY`"
     case "import": return "end the pipeline with `> FILE`, and then run `import FILE`"
     case "rm", "del": return "delete keys with a pattern, as in `rm /tmp/lock*`; \(systemProgram)"
     default: return "store the output with `let NAME = COMMAND`, and pass $NAME to `\(name)`; \(systemProgram)"

@@ -6,7 +6,7 @@ import Vocabulary
 extension Session {
   /// Adds a remedy to the error if a script used syntax that only the prompt accepts.
   package func addingScriptSpelling(of statement: Statement, to error: ShellError) -> ShellError {
-    let line = line(statement)
+    let line = Runbook(in: self).read(statement).line
     var advised = error
     if settings.keepsGoing, isRefusedCondition(line) {
       advised.remedy = ShellError.remedyForConditionWhenKeepingGoing
@@ -18,8 +18,8 @@ extension Session {
         : "only the prompt accepts this spelling; in a script, write it like this"
       advised.usage = nil
       advised.commands = lines.map { "\(syntax: $0)" }
-    } else if line.pipedPut != nil, lineStoringPipeline(line) == nil, error.status == ExitStatus.commandNotFound {
-      advised.remedy = MisplacedCommand.remedyForPut
+    } else if error.status == ExitStatus.commandNotFound, let misplaced = misplacedCommand(in: line) {
+      advised.remedy = misplaced.error.remedy
     } else if error.status == ExitStatus.conditionFailed, !settings.expandsPatterns, error.remedy == nil,
       error.commands.isEmpty, readsDirectoryOrRevision(line)
     {
@@ -31,8 +31,17 @@ extension Session {
   /// True if the line was refused, and has `&&` between etch's commands. An `||` has its own advice.
   private func isRefusedCondition(_ line: Line) -> Bool {
     guard case .failure = line.command else { return false }
-    let words = line.statement.commandWords
+    let statement = line.statement
+    let put = self.line(statement).pipedPut?.put.words ?? []
+    let words = statement.commandWords + put + statement.words.suffix(1)
     return words.contains { $0.isKeyword("&&") } && !words.contains { $0.isKeyword("||") }
+  }
+
+  /// An etch command that the line has passed to the system shell, where it was not found.
+  private func misplacedCommand(in line: Line) -> MisplacedCommand? {
+    let texts = (try? line.command.get())?.layers.compactMap { $0.redirection?.systemText } ?? []
+    return texts.lazy.compactMap { MisplacedCommand(in: $0, self.table, self.settings) }
+      .first { !variables.findsProgram($0.name) }
   }
 
   /// True if the line reads an unquoted key that looks like `DIR/` or `KEY@REVISION`.
