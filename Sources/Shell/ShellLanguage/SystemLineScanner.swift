@@ -1,6 +1,6 @@
 /// Follows the quotes, parentheses and comment in a line for the system shell.
 public struct SystemLineScanner {
-  /// The open quotes and parentheses, innermost last. `"$(` begins a new context, in which quotes nest.
+  /// The open quotes, parentheses and `${`, innermost last. Quotes nest within `$(` and `${`.
   private var openings: [UInt8] = []
   private var previous = UInt8(ascii: " ")
   private var isAtWordStart = true
@@ -16,7 +16,7 @@ public struct SystemLineScanner {
 
   /// The number of open quotes and parentheses.
   public var depth: Int { openings.count }
-  /// True within quotes, even in the command of `"$(…)"`.
+  /// True within quotes or `${…}`, even in the command of `"$(…)"`.
   public var isInQuotes: Bool { openings.contains { $0 != UInt8(ascii: "(") } }
   /// True if the next byte is text, and not the syntax of a command.
   public var isInText: Bool { isEscaping || openings.last.map { $0 != UInt8(ascii: "(") } ?? false }
@@ -38,14 +38,25 @@ public struct SystemLineScanner {
       if byte != UInt8(ascii: "\n") { continueWord(with: 0) }  // An escaped character has no special meaning.
     } else if byte == UInt8(ascii: "\\"), openings.last != UInt8(ascii: "'") {
       isEscaping = true
-    } else if let quote = openings.last, quote != UInt8(ascii: "(") {
-      let beginsCommand = quote == UInt8(ascii: "\"") && byte == UInt8(ascii: "(") && previous == UInt8(ascii: "$")
-      if byte == quote { openings.removeLast() }
-      if beginsCommand { openings.append(byte) }
-      continueWord(with: byte)
+    } else if isInText {
+      readText(byte)
     } else {
       readUnquoted(byte)
     }
+  }
+
+  /// Reads a byte within quotes or `${…}`.
+  private mutating func readText(_ byte: UInt8) {
+    let isAfterDollar = previous == UInt8(ascii: "$")
+    switch (Unicode.Scalar(openings[openings.count - 1]), Unicode.Scalar(byte)) {
+    case ("'", "'"), ("\"", "\""), ("`", "`"), ("{", "}"): openings.removeLast()
+    case ("'", _), ("`", _): break
+    case (_, "`"), ("{", "\""): openings.append(byte)
+    case (_, "(") where isAfterDollar, (_, "{") where isAfterDollar: openings.append(byte)
+    case ("{", "'") where !openings.contains(UInt8(ascii: "\"")): openings.append(byte)
+    default: break
+    }
+    continueWord(with: byte)
   }
 
   private mutating func readUnquoted(_ byte: UInt8) {
@@ -56,7 +67,8 @@ public struct SystemLineScanner {
       signs.append(byte)
       isAtWordStart = true
     default:
-      if "'\"`(".utf8.contains(byte) { openings.append(byte) }
+      let beginsVariable = byte == UInt8(ascii: "{") && previous == UInt8(ascii: "$") && !isAtWordStart
+      if beginsVariable || "'\"`(".utf8.contains(byte) { openings.append(byte) }
       if byte == UInt8(ascii: ")") { _ = openings.popLast() }
       continueWord(with: byte)
       isAtWordStart = byte == UInt8(ascii: ";")

@@ -80,10 +80,19 @@ struct SeparatorTests {
       (#""$(echo '[[' | grep -cE "a|.")""#, "1"), (#""$((1+1)) $(echo "a|b")""#, "2 a|b"),
       ("$((1|2)) $(((1)|4))", "3 5"),
       (#""$(case a in a) echo "y|z";; esac)""#, "y|z"), (#""$(echo "a|b")""#, "a|b"), ("`echo a | tr a b`", "b"),
+      (#""`echo "a|b"`""#, "a|b"), (#""${none:-"a|b"}""#, "a|b"), ("$((1)) ${none:-'}'|b}", "1 }|b"),
+      (#""${none:-it's}""#, "it's"),
     ])
   func checked(arguments: String, expected: String) async throws {
     let outcome = try await run(":set strict on\nlet v = !echo \(arguments) | cat\nlet v").0
     #expect(outcome.status == 0 && outcome.output == expected + "\n", "\(outcome)")
+  }
+
+  @Test(
+    "Strict mode excuses a piped block only if the block itself has 2>/dev/null",
+    arguments: [("{ true 2>/dev/null; false; }", 1), ("{ true; false; } 2>/dev/null", 0)])
+  func silenced(block: String, status: Int32) async throws {
+    #expect(try await run(":set strict on\nlet v = !\(block) | cat").0.status == status)
   }
 
   @Test("A file that ends after the backslash runs no part of that line", arguments: ["", "\n", "\r\n"])

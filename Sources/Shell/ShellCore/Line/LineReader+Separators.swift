@@ -4,11 +4,6 @@ import ShellLanguage
 // `&&`, `||` and `;` separate commands in a Unix shell, but not in a script. A line in which they were meant that way
 // must not run in part and then succeed.
 extension LineReader {
-  /// etch's commands that a system shell has built in, so that they can't be found on the PATH.
-  private static let builtins = PastedTail.shellBuiltins.union([
-    "!", "echo", "exit", "fg", "help", "history", "jobs", "pwd", "time",
-  ])
-
   /// Throws if the command can't take a separator that it was given. Adds a note if it takes one as text.
   mutating func checkSeparators(in parsed: CommandTable.Parsed) throws(ShellError) {
     try refuseTrailingOperator(after: parsed)
@@ -68,7 +63,7 @@ extension LineReader {
     // The prompt reads on after a final operator, so that the next line of a paste doesn't run by itself.
     let isLast = next.map { statement.isJoined && $0.line > word.line } ?? true
     let isOnlyInEtch =
-      command.map { !Self.builtins.contains($0.text[...]) && !variables.findsProgram($0.text) } ?? false
+      command.map { !variables.findsProgramOrBuiltin($0.text) } ?? false
     guard isLast || isOnlyInEtch else {
       if notes.isEmpty { notes.append(Warning(message, remedy: "\(shell); to silence this note, quote it", at: word)) }
       return

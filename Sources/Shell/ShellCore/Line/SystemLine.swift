@@ -77,10 +77,7 @@ package struct SystemLine: Sendable {
   func makePipelineCheck(under settings: Settings) -> PipelineCheck? {
     guard settings.checksPipelines else { return nil }
     // `2>/dev/null` says that the user expects a program to fail. Its incomplete output must still not be stored.
-    let bytes = Array(text.utf8)
-    let commands = outline.pipedCommands.filter { range in
-      settings.isPipelineStored || !String(decoding: bytes[range], as: UTF8.self).contains(/2>\s*\/dev\/null/)
-    }
+    let commands = outline.pipedCommands.filter { settings.isPipelineStored || !$0.isSilenced }.map(\.range)
     return commands.isEmpty ? nil : PipelineCheck(text, checking: commands, readerStarts: outline.readerStarts)
   }
 }

@@ -3,7 +3,8 @@ import ShellLanguage
 /// The pipes and the written files in a line of the system shell. Text in quotes is skipped.
 struct SystemLineOutline: Sendable {
   /// The byte ranges of the commands that write to a pipe, unless the line tests the pipeline with `if` or `||`.
-  private(set) var pipedCommands: [Range<Int>] = []
+  /// A silenced command has `2>/dev/null`.
+  private(set) var pipedCommands: [(range: Range<Int>, isSilenced: Bool)] = []
   /// The positions that follow each pipe operator.
   private(set) var readerStarts: Set<Int> = []
   /// True if the line's first list of commands ends in `&`, and nothing follows it.
@@ -27,8 +28,8 @@ struct SystemLineOutline: Sendable {
     var scanner = SystemLineScanner()
     var targetStart: Int?  // The position after a `>` whose file name has not ended yet.
     // Stop looking for pipes at `case`, `((`, `[[`, a function or a here-document, which would need a real parser.
-    let unsupported = text.matches(of: /(^|[\s;(])case\s|\(\(|\(\s*\)|<<|\[\[/)
-    let unsupportedStarts = Set(unsupported.map { text.utf8[..<$0.range.lowerBound].count })
+    let unsupported = text.matches(of: /(?:^|[\s;(])(case)\s|\(\(|\(\s*\)|<<|\[\[/)
+    let unsupportedStarts = Set(unsupported.map { text.utf8[..<($0.1 ?? $0.0).startIndex].count })
     var isUnsupported = false
     var arithmeticDepth: Int?  // The scanner's depth within `$((…))`, where `|` is no pipe.
     var isFirstList = true
@@ -99,10 +100,10 @@ struct SystemLineOutline: Sendable {
     let isDoubled = bytes[index + 1] == separator || (index > 0 && bytes[index - 1] == separator)
     if separator == UInt8(ascii: "|"), isDoubled {
       // `||` handles the failure of everything before it in the list.
-      pipedCommands.removeAll { [start = level.listStart] in $0.lowerBound >= start }
+      pipedCommands.removeAll { [start = level.listStart] in $0.range.lowerBound >= start }
     } else if separator == UInt8(ascii: "|") {
       readerStarts.insert(index + 1)
-      if !level.isTested, start < index { pipedCommands.append(start..<index) }
+      if !level.isTested, start < index { pipedCommands.append((start..<index, command.contains(/2>\s*\/dev\/null/))) }
     } else if !isDoubled {  // A single `;` or `&` ends the list, and with it the effect of `!`.
       level.listStart = index + 1
       if keywords.contains("!") { level.isTested = false }

@@ -136,6 +136,12 @@ package struct Variables: Sendable {
     ChildProcess.isInstalled(name, path: values["PATH"].map { String(decoding: $0, as: UTF8.self) })
   }
 
+  /// True if the system shell knows the name of one of etch's commands too.
+  package func findsProgramOrBuiltin(_ name: String) -> Bool {
+    let others = ["!", "echo", "exit", "fg", "help", "history", "jobs", "pwd", "time"]
+    return PastedTail.shellBuiltins.contains(name[...]) || others.contains(name) || findsProgram(name)
+  }
+
   /// True if the line has `$NAME`, `${NAME…}` or `${#NAME}`.
   private static func isNamed(_ name: String, in line: String) -> Bool {
     line.utf8.split(separator: UInt8(ascii: "$"), omittingEmptySubsequences: false).dropFirst().contains { text in

@@ -6,8 +6,8 @@ import StoredValues
 ///
 /// Anything doubtful is hidden, since `get` always shows the value. The reason to hide a value is its evidence. From
 /// weak to strong, that is `.appearance` (looks generated), `.topic` (is stored among credentials), `.token` (has a
-/// long random run), `.content` (contains a credential),
-/// `.name` (has a credential's name) or `.variable` (was put into a variable for a credential).
+/// long random run), `.content` (contains a credential), `.name` (has a credential's name) or `.variable` (was put into
+/// a variable for a credential).
 package enum Secrets {
   package static let mask = "***"
   /// The maximum size of a value that is inspected. Larger values would take too long.

@@ -41,7 +41,7 @@ extension Session {
   private func misplacedCommand(in line: Line) -> MisplacedCommand? {
     let texts = (try? line.command.get())?.layers.compactMap { $0.redirection?.systemText } ?? []
     return texts.lazy.compactMap { MisplacedCommand(in: $0, self.table, self.settings) }
-      .first { !variables.findsProgram($0.name) }
+      .first { !variables.findsProgramOrBuiltin($0.name) }
   }
 
   /// True if the line reads an unquoted key that looks like `DIR/` or `KEY@REVISION`.
