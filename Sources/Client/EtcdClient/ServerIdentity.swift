@@ -93,11 +93,12 @@ struct ServerIdentity {
 
   /// Whether both connections lead to one process, judging by its start time; nil if the metrics don't tell.
   private func isSameProcess(as other: ServerIdentity) async -> Bool? {
-    async let first = processIdentity()
-    async let second = other.processIdentity()
+    let (own, theirs) = await withChildTasks { children in
+      let theirs = children.start { await other.processIdentity() }
+      return (await processIdentity(), await theirs.value())
+    }
     // Compare the member IDs again, because a load balancer may have passed a request to another member.
-    guard let own = await first, let theirs = await second, own.memberID == theirs.memberID, own.startTime != nil
-    else { return nil }
+    guard let own, let theirs, own.memberID == theirs.memberID, own.startTime != nil else { return nil }
     return own.startTime == theirs.startTime
   }
 

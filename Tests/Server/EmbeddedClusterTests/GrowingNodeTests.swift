@@ -51,14 +51,16 @@ import Testing
     let watch = try await openWatch()
     let written = (1...300).map(String.init)
     let writer = Task { for value in written { _ = try await node.put(PutRequest("/w/k", value)) } }
-    async let seen = values(of: watch, through: "last")
-    try await eventually(every: .milliseconds(1)) { standalone.revision > 1 }
-    try await grow()
-    try await writer.value
-    let revision = try await node.put(PutRequest("/w/k", "last")).header.revision
-    #expect(try await seen == written + ["last"])
-    #expect(revision == 302)
-    await node.close()
+    try await withChildTasks { children in
+      let seen = children.start { try await values(of: watch, through: "last") }
+      try await eventually(every: .milliseconds(1)) { standalone.revision > 1 }
+      try await grow()
+      try await writer.value
+      let revision = try await node.put(PutRequest("/w/k", "last")).header.revision
+      #expect(try await seen.value() == written + ["last"])
+      #expect(revision == 302)
+      await node.close()
+    }
   }
 
   @Test("A write waits for the move, whether that succeeds or fails", arguments: [true, false])

@@ -54,21 +54,23 @@ import Testing
     let history = try #require(try await watch.responses.next())
     #expect(history.events.map(\.kv.value) == ["old".data])
 
-    async let next = watch.responses.next()
-    _ = try await node.put(PutRequest("b", "unseen"))
-    _ = try await node.put(PutRequest("a/1", "new"))
-    let live = try #require(try await next)
-    #expect(live.header.revision == 4)
-    #expect(live.events.map(\.kv.value) == ["new".data])
-    #expect(live.events.map(\.prevKv.value) == ["old".data])
+    try await withChildTasks { children in
+      let next = children.start { try await watch.responses.next() }
+      _ = try await node.put(PutRequest("b", "unseen"))
+      _ = try await node.put(PutRequest("a/1", "new"))
+      let live = try #require(try await next.value())
+      #expect(live.header.revision == 4)
+      #expect(live.events.map(\.kv.value) == ["new".data])
+      #expect(live.events.map(\.prevKv.value) == ["old".data])
 
-    try await watch.requestProgress()
-    let progress = try #require(try await watch.responses.next())
-    #expect(progress.events.isEmpty)
-    #expect(progress.header.revision == 4)
-    watch.cancel()
-    #expect(try await watch.responses.next() == nil)
-    await node.close()
+      try await watch.requestProgress()
+      let progress = try #require(try await watch.responses.next())
+      #expect(progress.events.isEmpty)
+      #expect(progress.header.revision == 4)
+      watch.cancel()
+      #expect(try await watch.responses.next() == nil)
+      await node.close()
+    }
   }
 
   @Test("A waiting watch ends when its task is cancelled or the node closes")
@@ -83,9 +85,12 @@ import Testing
 
     let second = try await node.watch(request)
     _ = try await second.responses.next()
-    async let last = second.responses.next()
-    await node.close()
-    #expect(try await last == nil)
+    try await withChildTasks { children in
+      let last = children.start { try await second.responses.next() }
+      await node.close()
+      let response = try await last.value()
+      #expect(response == nil)
+    }
   }
 
   @Test("A watch from a compacted revision ends with that reason")

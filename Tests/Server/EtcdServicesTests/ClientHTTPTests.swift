@@ -142,15 +142,21 @@ struct ClientHTTPTests {
   @Test("A watch through the gateway sends events at once, and ends with its client")
   func watch() async throws {
     try await serving { served in
-      async let watched = HTTPClient.request(
-        "POST", "/v3/watch", body: #"{"create_request":{"key":"YQ==","start_revision":2}}"#, to: served.port, lines: 2)
-      _ = try await HTTPClient.request("POST", "/v3/kv/put", body: #"{"key":"YQ==","value":"Yg=="}"#, to: served.port)
-      let lines = try await watched.body.split(separator: "\n")
-      #expect(lines[0].hasSuffix(#""created":true}}"#))
-      #expect(
-        lines[1].hasSuffix(
-          #""events":[{"kv":{"key":"YQ==","create_revision":"2","mod_revision":"2","version":"1","value":"Yg=="}}]}}"#))
-      try await eventually { served.node.metrics.watchStreams.value == 0 }
+      try await withChildTasks { children in
+        let watched = children.start {
+          try await HTTPClient.request(
+            "POST", "/v3/watch", body: #"{"create_request":{"key":"YQ==","start_revision":2}}"#, to: served.port,
+            lines: 2)
+        }
+        _ = try await HTTPClient.request("POST", "/v3/kv/put", body: #"{"key":"YQ==","value":"Yg=="}"#, to: served.port)
+        let lines = try await watched.value().body.split(separator: "\n")
+        #expect(lines[0].hasSuffix(#""created":true}}"#))
+        #expect(
+          lines[1].hasSuffix(
+            #""events":[{"kv":{"key":"YQ==","create_revision":"2","mod_revision":"2","version":"1","value":"Yg=="}}]}}"#
+          ))
+        try await eventually { served.node.metrics.watchStreams.value == 0 }
+      }
     }
   }
 }

@@ -22,23 +22,27 @@ import Testing
     #expect(try await renewal.next()?.id == 7)
     let lock = LockRequest.with { $0.name = "door".data }
     _ = await peer.ask(RPCs.lock, lock)
-    async let waiting = peer.ask(RPCs.lock, lock)
-    async let gateway = HTTPClient.request(
-      "POST", "/v3/watch", body: #"{"create_request":{"key":"YQ=="}}"#, to: served.port)
-    try await eventually {
-      let doors = try await served.node.range(RangeRequest("door/", "door0")).count
-      return doors == 2 && served.node.metrics.watchStreams.value == 3
-    }
+    try await withChildTasks { children in
+      let waiting = children.start { await peer.ask(RPCs.lock, lock) }
+      let gateway = children.start {
+        try await HTTPClient.request(
+          "POST", "/v3/watch", body: #"{"create_request":{"key":"YQ=="}}"#, to: served.port)
+      }
+      try await eventually {
+        let doors = try await served.node.range(RangeRequest("door/", "door0")).count
+        return doors == 2 && served.node.metrics.watchStreams.value == 3
+      }
 
-    // If a stream stayed open, this would exceed the test's time limit.
-    await served.listener.shutDown(within: .seconds(600))
-    let expected = "unavailable: etcdserver: server stopped"
-    #expect(try await watch.outcome() == expected)
-    #expect(try await idle.outcome() == expected)
-    #expect(try await renewal.outcome() == expected)
-    #expect(await waiting == expected)
-    let last = try #require(try await gateway.body.split(separator: "\n").last)
-    #expect(last.contains(#""message":"etcdserver: server stopped""#))
-    try await served.stop()
+      // If a stream stayed open, this would exceed the test's time limit.
+      await served.listener.shutDown(within: .seconds(600))
+      let expected = "unavailable: etcdserver: server stopped"
+      #expect(try await watch.outcome() == expected)
+      #expect(try await idle.outcome() == expected)
+      #expect(try await renewal.outcome() == expected)
+      #expect(await waiting.value() == expected)
+      let last = try #require(try await gateway.value().body.split(separator: "\n").last)
+      #expect(last.contains(#""message":"etcdserver: server stopped""#))
+      try await served.stop()
+    }
   }
 }

@@ -35,27 +35,30 @@ import Testing
     let before = await writer.ask(RPCs.range, count)
 
     clock.isStalling = true
-    async let response =
-      switch write {
-      case .delete: writer.ask(RPCs.deleteRange, DeleteRangeRequest("k", "l"))
-      case .txn: writer.ask(RPCs.txn, TxnRequest([.txn(TxnRequest([.delete("k", "l")]))]))
-      case .revoke: writer.ask(RPCs.leaseRevoke, .with { $0.id = 1 })
+    try await withChildTasks { children in
+      let response = children.start {
+        switch write {
+        case .delete: await writer.ask(RPCs.deleteRange, DeleteRangeRequest("k", "l"))
+        case .txn: await writer.ask(RPCs.txn, TxnRequest([.txn(TxnRequest([.delete("k", "l")]))]))
+        case .revoke: await writer.ask(RPCs.leaseRevoke, .with { $0.id = 1 })
+        }
       }
-    try await eventually(orElse: "the write has stayed on the event loop") { clock.hasStalled }
-    let later = try await RawStream.open(RPCs.put, on: writer)
-    try await later.send(PutRequest("k", "later"))
-    later.stream.finish()
-    #expect(await writer.ask(RPCs.range, count) == before)
-    #expect(try await RawPeer.connect(served.address).ask(RPCs.range, count) == before)
-    for path in ["/livez", "/version", "/metrics"] {
-      #expect(try await HTTPClient.request("GET", path, to: served.port).status == 200)
-    }
+      try await eventually(orElse: "the write has stayed on the event loop") { clock.hasStalled }
+      let later = try await RawStream.open(RPCs.put, on: writer)
+      try await later.send(PutRequest("k", "later"))
+      later.stream.finish()
+      #expect(await writer.ask(RPCs.range, count) == before)
+      #expect(try await RawPeer.connect(served.address).ask(RPCs.range, count) == before)
+      for path in ["/livez", "/version", "/metrics"] {
+        #expect(try await HTTPClient.request("GET", path, to: served.port).status == 200)
+      }
 
-    clock.isStalling = false
-    #expect(await response.contains("revision: 3"))
-    #expect(try await later.next()?.header.revision == 4)
-    #expect(try await served.node.range(count).count == 1)
-    try await served.stop()
+      clock.isStalling = false
+      #expect(await response.value().contains("revision: 3"))
+      #expect(try await later.next()?.header.revision == 4)
+      #expect(try await served.node.range(count).count == 1)
+      try await served.stop()
+    }
   }
 
   @Test("Watches that share large events each get them under their own ID")

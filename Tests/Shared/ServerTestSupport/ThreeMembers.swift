@@ -43,10 +43,7 @@ final class ThreeMembers: Sendable {
     configure(&drafts)
     let members = drafts
     let folder = TemporaryFolder()
-    async let first = members[0].start(release, among: members, in: folder)
-    async let second = members[1].start(release, among: members, in: folder)
-    async let third = members[2].start(release, among: members, in: folder)
-    processes = try await [first, second, third]
+    processes = try await concurrently(members) { try await $0.start(release, among: members, in: folder) }
     self.release = release
     self.members = members
     self.folder = folder

@@ -55,8 +55,6 @@ private enum TaskThreads {
     let noActor = unsafeBitCast((0, 0), to: UnownedSerialExecutor.self)
     while true {
       waitingJobs.wait()
-      // Before Swift 6.4, the runtime can read a finished `async let` task after freeing it (swiftlang/swift#89883).
-      // That shows here as a rare crash in `TaskGroup::offer`, called by `completeFuture`.
       jobs.withLock { $0.removeFirst() }.runSynchronously(on: noActor)
     }
   }

@@ -1,3 +1,4 @@
+import EtcdAPI
 import EtcdServer
 import Foundation
 import TestSupport
@@ -98,10 +99,12 @@ struct ExportTests {
     let pipes = (0..<10).map { folder.file("pipe\($0)") }
     for pipe in pipes { try #require(mkfifo(pipe, 0o600) == 0) }
     let writing = #"for pipe; do echo '{"key":"a","value":"1"}' >$pipe; done"#
-    async let writer = Program.run("sh", ["-c", writing, "sh"] + pipes)
-    let script = pipes.map { "import \($0)\n" }.joined()
-    #expect(try await Program.run(Program.etch, ["-c", script], timeout: .seconds(20)).status == 0)
-    _ = try await writer
+    try await withChildTasks { children in
+      let writer = children.start { try await Program.run("sh", ["-c", writing, "sh"] + pipes) }
+      let script = pipes.map { "import \($0)\n" }.joined()
+      #expect(try await Program.run(Program.etch, ["-c", script], timeout: .seconds(20)).status == 0)
+      _ = try await writer.value()
+    }
   }
 
   @Test("An export writes to pipes and standard output, and through links")
@@ -114,18 +117,20 @@ struct ExportTests {
 
     let pipe = folder.file("pipe")
     try #require(mkfifo(pipe, 0o600) == 0)
-    async let reader = Program.run("cat", [pipe], timeout: .seconds(20))
-    _ = try await CapturedSession(etcd).run("export '' \(pipe)")
-    let read = try await reader
-    #expect(read.text == lines)
+    try await withChildTasks { children in
+      let reader = children.start { try await Program.run("cat", [pipe], timeout: .seconds(20)) }
+      _ = try await CapturedSession(etcd).run("export '' \(pipe)")
+      let read = try await reader.value()
+      #expect(read.text == lines)
 
-    let file = try folder.write("old", to: "file")
-    let link = folder.file("link")
-    try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: file)
-    _ = try await CapturedSession(etcd).run("export '' \(link)")
-    #expect(try folder.read("file") == lines)
-    #expect(try FileManager.default.destinationOfSymbolicLink(atPath: link) == file)
-    await etcd.close()
+      let file = try folder.write("old", to: "file")
+      let link = folder.file("link")
+      try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: file)
+      _ = try await CapturedSession(etcd).run("export '' \(link)")
+      #expect(try folder.read("file") == lines)
+      #expect(try FileManager.default.destinationOfSymbolicLink(atPath: link) == file)
+      await etcd.close()
+    }
   }
 
   @Test("A list of keys without values cannot be imported")

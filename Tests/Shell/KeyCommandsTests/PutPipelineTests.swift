@@ -44,13 +44,17 @@ struct PutPipelineTests {
   func race() async throws {
     let stage = try await stage()
     let (started, changed) = (stage.folder.file("started"), stage.folder.file("changed"))
-    async let outcome = stage.run(
-      "get /config | sh -c 'touch \(started); until [ -e \(changed) ]; do sleep 0.02; done; cat' | put /config")
-    try await eventually { FileManager.default.fileExists(atPath: started) }
-    _ = try await stage.node.txn(TxnRequest([.put("/config", "theirs")]))
-    try stage.folder.write("", to: "changed")
-    #expect(await outcome.status != 0)
-    #expect(try await stage.contents() == ["/config": "theirs@3"])
+    try await withChildTasks { children in
+      let outcome = children.start {
+        await stage.run(
+          "get /config | sh -c 'touch \(started); until [ -e \(changed) ]; do sleep 0.02; done; cat' | put /config")
+      }
+      try await eventually { FileManager.default.fileExists(atPath: started) }
+      _ = try await stage.node.txn(TxnRequest([.put("/config", "theirs")]))
+      try stage.folder.write("", to: "changed")
+      #expect(await outcome.value().status != 0)
+      #expect(try await stage.contents() == ["/config": "theirs@3"])
+    }
   }
 
   @Test("The names of several keys never become a value", arguments: modes)

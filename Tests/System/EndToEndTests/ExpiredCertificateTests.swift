@@ -1,3 +1,4 @@
+import EtcdAPI
 import Foundation
 import TestSupport
 import Testing
@@ -30,23 +31,22 @@ import Testing
   @Test("With expired peer certificates, connected members go on, and a restarted one returns after the renewal")
   func peers() async throws {
     try files.replace(with: certificates.server)
-    async let first = start(0)
-    async let second = start(1)
-    async let third = start(2)
-    let members = try await [first, second, third]
+    let members = try await concurrently([0, 1, 2]) { try await start($0) }
     // The first two must be connected with each other, and not only through the third.
     _ = await members[2].end(by: SIGKILL)
     try await put("before", on: 0)
 
     try files.replace(with: certificates.expired)
-    async let restarted = start(2)
-    try await eventually { members[1].log.contains(/cannot reach remote peer.*expired|rejected connection.*expired/) }
-    try await put("during", on: 1)
+    try await withChildTasks { children in
+      let restarted = children.start { try await start(2) }
+      try await eventually { members[1].log.contains(/cannot reach remote peer.*expired|rejected connection.*expired/) }
+      try await put("during", on: 1)
 
-    try files.replace(with: certificates.server)
-    let returned = try await restarted
-    try await expectEqualData(at: clientURLs)
-    #expect(try await etch("--endpoints", clientURLs[2], "get", "a", "z").text == "before\nv\nduring\nv\n")
-    withExtendedLifetime((members, returned)) {}
+      try files.replace(with: certificates.server)
+      let returned = try await restarted.value()
+      try await expectEqualData(at: clientURLs)
+      #expect(try await etch("--endpoints", clientURLs[2], "get", "a", "z").text == "before\nv\nduring\nv\n")
+      withExtendedLifetime((members, returned)) {}
+    }
   }
 }

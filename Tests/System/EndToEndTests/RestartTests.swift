@@ -1,3 +1,4 @@
+import EtcdAPI
 import Foundation
 import TestSupport
 import Testing
@@ -81,13 +82,15 @@ import Testing
     try await eventually { try await members[0].etch("put", "k", "new", environment: .defaultTimeouts).status == 0 }
     for member in members[..<2] { member.freeze() }
     try members[2].spawn()
-    async let read = firstAnswer(of: members[2])
-    // By now, the member would have answered if it didn't wait.
-    try await eventually { members[2].log.contains("starting local member") }
-    try await Task.sleep(for: .milliseconds(500))
-    for member in members[..<2] { member.thaw() }
-    let output = try await read
-    #expect(output.text == "new\n", "\(output)")
+    try await withChildTasks { children in
+      let read = children.start { try await firstAnswer(of: members[2]) }
+      // By now, the member would have answered if it didn't wait.
+      try await eventually { members[2].log.contains("starting local member") }
+      try await Task.sleep(for: .milliseconds(500))
+      for member in members[..<2] { member.thaw() }
+      let output = try await read.value()
+      #expect(output.text == "new\n", "\(output)")
+    }
   }
 
   /// Reads `k` from a member as soon as it listens.

@@ -1,3 +1,4 @@
+import EtcdAPI
 import TestSupport
 import Testing
 
@@ -12,11 +13,15 @@ struct FirstContactTests {
   func etcdctl(words: [String]) async throws {
     let server = try await RealEtcd.start(.v35)
     server.stop()
-    async let output = Program.run(
-      RealEtcd.program("etcdctl", .etch)!, ["--endpoints", server.clientURL] + words, environment: .defaultTimeouts)
-    try await server.restart()
-    let result = try await output
-    #expect(result.status == 0, "\(result)")
+    try await withChildTasks { children in
+      let output = children.start {
+        try await Program.run(
+          RealEtcd.program("etcdctl", .etch)!, ["--endpoints", server.clientURL] + words, environment: .defaultTimeouts)
+      }
+      try await server.restart()
+      let result = try await output.value()
+      #expect(result.status == 0, "\(result)")
+    }
   }
 
   @Test("Under its own name, the program fails at once, and says why")

@@ -63,14 +63,14 @@ struct RemoteScanTests {
     func client(of url: String) throws -> RemoteEtcd { try RemoteEtcd(RemoteEtcd.Configuration(endpoints: [url])) }
     _ = try await client(of: server.clientURL).put(PutRequest("a", String(repeating: "v", count: 1_500_000)))
     try await CommandTimeout.$current.withValue(.seconds(4)) {
-      async let plain = outcome { [etcd = try client(of: link.clientURL)] () async throws(EtcdError) in
-        try await etcd.range(RangeRequest(.all))
+      let etcd = try client(of: link.clientURL)
+      try await withChildTasks { children in
+        let plain = children.start { try await etcd.range(RangeRequest(.all)) }
+        var scan = KeyScan(.all, on: try client(of: link.clientURL), firstLimit: 1)
+        #expect(try await scan.next()?.first?.value.count == 1_500_000)
+        let error = await #expect(throws: EtcdError.self) { try await plain.value() }
+        #expect(error?.cause?.contains("still arriving") == true)
       }
-      var scan = KeyScan(.all, on: try client(of: link.clientURL), firstLimit: 1)
-      #expect(try await scan.next()?.first?.value.count == 1_500_000)
-      let result = try await plain
-      let error = #expect(throws: EtcdError.self) { try result.get() }
-      #expect(error?.cause?.contains("still arriving") == true)
     }
     withExtendedLifetime((server, link)) {}
   }

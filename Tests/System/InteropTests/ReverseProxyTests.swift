@@ -76,16 +76,20 @@ struct ReverseProxyTests {
     let proxy = try await start(kind, before: members[0].clientPort)
     members[1].kill()
     // After the first call, HAProxy reports the loss with REFUSED_STREAM instead of a status.
-    async let script = etch(
-      "--endpoints", proxy.clientURL, "--debug", "--command-timeout", "30s", "-c",
-      "get a --consistency s --missing-ok", "-c", "put a 1")
-    let direct = try RemoteEtcd(.init(endpoints: [members[0].clientURL]))
-    let started = #"grpc_server_started_total{grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"} 1"#
-    try await eventually { (try? await direct.metrics(at: members[0].clientURL))?.contains(started) == true }
-    members[0].kill()
-    let output = try await script
-    #expect(output.errorText.contains("check whether the write was applied"), "\(output)")
-    #expect(output.errorText.ranges(of: "KV/Put").count == 1, "\(output)")
+    try await withChildTasks { children in
+      let script = children.start {
+        try await etch(
+          "--endpoints", proxy.clientURL, "--debug", "--command-timeout", "30s", "-c",
+          "get a --consistency s --missing-ok", "-c", "put a 1")
+      }
+      let direct = try RemoteEtcd(.init(endpoints: [members[0].clientURL]))
+      let started = #"grpc_server_started_total{grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"} 1"#
+      try await eventually { (try? await direct.metrics(at: members[0].clientURL))?.contains(started) == true }
+      members[0].kill()
+      let output = try await script.value()
+      #expect(output.errorText.contains("check whether the write was applied"), "\(output)")
+      #expect(output.errorText.ranges(of: "KV/Put").count == 1, "\(output)")
+    }
   }
 
   @Test("A read, and its login, go on to the next endpoint; a write doesn't")

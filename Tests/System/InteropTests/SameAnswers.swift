@@ -11,9 +11,11 @@ func expectSameAnswers(
   var operations = RandomOperations(seed: TestSeed.make(test))
   for number in 1...count {
     let operation = operations.next()
-    async let theirAnswer = operation.answer(of: real)
-    async let ourAnswer = operation.answer(of: ours)
-    let (expected, actual) = await (theirAnswer, ourAnswer)
+    let (expected, actual) = await withChildTasks { children in
+      let theirAnswer = children.start { await operation.answer(of: real) }
+      let ourAnswer = await operation.answer(of: ours)
+      return (await theirAnswer.value(), ourAnswer)
+    }
     guard actual == expected else {
       Issue.record(
         "operation \(number): \(operation)\n--- etcd\n\(expected.text)\n--- ours\n\(actual.text)",

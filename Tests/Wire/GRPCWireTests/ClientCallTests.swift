@@ -66,9 +66,11 @@ import Testing
     try await record.wait(for: "ended cancelled")
     #expect(record.all.first == "request /a/b true")
     // An earlier deadline must not hide a later one.
-    async let late = try? connection.unary(path: "/a/late", message: ByteBuffer(), timeout: .milliseconds(60))
-    async let early = try? connection.unary(path: "/a/early", message: ByteBuffer(), timeout: .milliseconds(20))
-    #expect(await (late, early) == (nil, nil))
+    await withTaskGroup(of: ByteBuffer?.self) { group in
+      group.addTask { try? await connection.unary(path: "/a/late", message: ByteBuffer(), timeout: .milliseconds(60)) }
+      group.addTask { try? await connection.unary(path: "/a/early", message: ByteBuffer(), timeout: .milliseconds(20)) }
+      for await response in group { #expect(response == nil) }
+    }
   }
 
   @Test("Cancelling a task cancels its call, also at the server")

@@ -55,9 +55,8 @@ extension Examiner {
     }
     let start = ContinuousClock.now
     let finished = await cancelling(at: end + Self.gracePeriod) {
-      async let fullDuration: Void? = try? Task.sleep(until: end)
       let finished = await askAll(workers) { await run($0, from: start, until: end, every: tick) }
-      await fullDuration  // Sampling lasts until `end`, even if the workers finish early.
+      try? await Task.sleep(until: end)  // Sampling lasts until `end`, even if the workers finish early.
       return finished
     }
     window.schedulingDelay.add(finished.flatMap(\.schedulingDelays))

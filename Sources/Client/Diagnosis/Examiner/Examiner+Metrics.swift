@@ -14,9 +14,10 @@ extension Examiner {
       return observation.isFromExpectedMember(probe)
     }
     let probes = indices.map { observation.probes[$0] }
-    async let pending = askAll(metricsURLs) { await metrics(at: $0) }
-    let fromEndpoints = await askAll(probes) { await metricsAttempts(at: $0) }
-    let fromMetricsURLs = await pending
+    let (fromEndpoints, fromMetricsURLs) = await withChildTasks { children in
+      let pending = children.start { await askAll(metricsURLs) { await metrics(at: $0) } }
+      return (await askAll(probes) { await metricsAttempts(at: $0) }, await pending.value())
+    }
     let pages = (fromEndpoints.flatMap(\.self) + fromMetricsURLs).compactMap(\.value)
     for (index, attempts) in zip(indices, fromEndpoints) {
       var probe = observation.probes[index]

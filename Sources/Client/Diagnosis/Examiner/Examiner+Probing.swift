@@ -12,14 +12,16 @@ extension Examiner {
   func probe(
     _ endpoint: String, as member: Member?, _ depth: Depth, readsMetrics: Bool, metricsDelay: Duration = .zero
   ) async -> Probe {
-    async let page = readsMetrics ? metrics(at: endpoint, after: metricsDelay) : nil
-    // List the members independently of the status, because only the list works while the database is locked.
-    async let list = member == nil ? memberList(at: endpoint) : nil
-    var probe = await probe(endpoint, as: member, depth)
-    // Don't wait for a learner's member list: it rejects the request with a code that makes the client keep retrying.
-    if !probe.isLearner, let list = await list { probe.record(list) }
-    probe.firstMetricsAttempt = await page
-    return probe
+    await withChildTasks { children in
+      let page = readsMetrics ? children.start { await metrics(at: endpoint, after: metricsDelay) } : nil
+      // List the members independently of the status, because only the list works while the database is locked.
+      let list = member == nil ? children.start { await memberList(at: endpoint) } : nil
+      var probe = await probe(endpoint, as: member, depth)
+      // Don't wait for a learner's member list: it rejects the request with a code that makes the client keep retrying.
+      if !probe.isLearner, let list = await list?.value() { probe.record(list) }
+      probe.firstMetricsAttempt = await page?.value()
+      return probe
+    }
   }
 
   /// Requests the status, and then tries a read and a write if the depth includes them.
@@ -47,11 +49,13 @@ extension Examiner {
     let isSampling = timeLimit != nil  // `sample(for:)` sets a time limit, and `examine()` doesn't.
     let shouldWrite = shouldRead && depth != .readOnly && (remote != nil || isSampling)
     let needsHeader = probe.header == nil && !probe.isGiven
-    async let list = needsHeader ? memberList(at: endpoint) : nil
-    async let writeResult = shouldWrite ? write(at: endpoint) : nil
-    if shouldRead { probe.read = await read(at: endpoint) }
-    probe.write = await writeResult
-    if let list = await list { probe.record(list) }
+    await withChildTasks { children in
+      let list = needsHeader ? children.start { await memberList(at: endpoint) } : nil
+      let writeResult = shouldWrite ? children.start { await write(at: endpoint) } : nil
+      if shouldRead { probe.read = await read(at: endpoint) }
+      probe.write = await writeResult?.value()
+      if let list = await list?.value() { probe.record(list) }
+    }
     if let read = probe.successfulRead?.latency, let write = probe.write?.value {
       // The status request came first and may have had to connect, so deduct that time for the upper bound.
       let statusLatency = probe.time - start

@@ -1,4 +1,5 @@
 import Essentials
+import EtcdAPI
 import Keyspace
 import Platform
 
@@ -17,19 +18,23 @@ extension Examiner {
     guard let remote, !observation.isBehindProxy else { return [:] }
     let entries = await askAll(observation.reached) { probe -> (UInt64, MemberProcess)? in
       guard let id = probe.id, !probe.isEtch else { return nil }
-      async let commandLine = remote.commandLine(ofMember: id, at: probe.endpoint, within: Self.inspectionTimeout)
-      let localProcess = await Self.runOnThread(until: .now + Self.inspectionTimeout) { () -> MemberProcess? in
-        guard let startTime = probe.startTime,
-          let directory = ProcessDirectory.member(id, inCluster: observation.clusterID, startTime: startTime)
-        else { return nil }
-        let isConfiguredHere = observation.host?.runOverSSH == nil && observation.localProbe?.id == id
-        let configured = isConfiguredHere ? observation.installation?.dataDirectory : nil
-        return MemberProcess(
-          storage: MemberStorage(of: directory, configuredDirectory: configured), logs: LogSource.all(of: directory))
+      return await withChildTasks { children in
+        let commandLine = children.start {
+          await remote.commandLine(ofMember: id, at: probe.endpoint, within: Self.inspectionTimeout)
+        }
+        let localProcess = await Self.runOnThread(until: .now + Self.inspectionTimeout) { () -> MemberProcess? in
+          guard let startTime = probe.startTime,
+            let directory = ProcessDirectory.member(id, inCluster: observation.clusterID, startTime: startTime)
+          else { return nil }
+          let isConfiguredHere = observation.host?.runOverSSH == nil && observation.localProbe?.id == id
+          let configured = isConfiguredHere ? observation.installation?.dataDirectory : nil
+          return MemberProcess(
+            storage: MemberStorage(of: directory, configuredDirectory: configured), logs: LogSource.all(of: directory))
+        }
+        var process = localProcess ?? MemberProcess()
+        if let flags = await commandLine.value().map(MemberFlags.init), flags.areInEffect { process.flags = flags }
+        return (id, process)
       }
-      var process = localProcess ?? MemberProcess()
-      if let flags = await commandLine.map(MemberFlags.init), flags.areInEffect { process.flags = flags }
-      return (id, process)
     }
     return Dictionary(uniqueKeysWithValues: entries.compactMap(\.self))
   }

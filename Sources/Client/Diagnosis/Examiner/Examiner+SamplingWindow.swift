@@ -51,56 +51,63 @@ extension Examiner {
       return observation
     }
 
-    // Start the checks that run alongside the sampling.
-    var window = SamplingWindow(startingWith: first, duration: duration)
-    async let ports = retryingSilent(checkPorts(of: first, within: timeout), until: start + duration)
-    async let otherPorts = retryingSilent(
-      checkOtherPorts(of: first, within: min(timeout, duration)), until: start + duration)
-    async let processes = processes(in: first)
-    async let servers = surveyServers(around: first)
-    // Leave time for sampling even if the first observation was slow.
-    let earliestEnd = ContinuousClock.now + min(duration / 2, Self.observationInterval)
-    // Heartbeats are counted from the first metrics pages, so start the window after those pages have arrived.
-    let windowStart = first.canCountHeartbeats ? min(.now, start + Self.windowShiftMax) : start
-    let end = max(windowStart + duration * Self.windowStretch, earliestEnd)
-    let tick = min(max(duration / Self.ticksPerWindow, .milliseconds(20)), .seconds(1))
-    repeat {
-      report(observation)
-      let isLastRound = end - .now < Self.observationInterval * 2
-      let roundEnd = isLastRound ? end : .now + Self.observationInterval
-      window.responsiveEndpoints = []
-      await sampleLatencies(of: observation, until: roundEnd, every: tick, into: &window)
-      // Extend the timeout, so that a member that is merely slow isn't mistaken for one that hangs.
-      let roundTimeout = max(timeout, window.slowestResponse * 2)
-      let examiner = limited(to: roundTimeout, until: deadline).awaitingSlowPages(until: deadline)
-      observation = await examiner.refresh(observation, responsiveEndpoints: window.responsiveEndpoints)
-      window.recordLeaders(from: observation.reached.compactMap(\.status))
-      window.recordLatencies(of: observation.probes)
-      window.seconds = (.now - start) / .seconds(1)
-      observation.window = window
-      if Task.isCancelled { throw CancellationError() }
-    } while .now < end
-    // An election in progress should not decide the verdict if there is time to wait for its result.
-    while observation.mayBeSettling, .now < min(end + Self.electionOvertime, deadline - timeout) {
-      try? await Task.sleep(for: Self.settlingPollInterval)
-      let examiner = limited(to: timeout, until: deadline).awaitingSlowPages(until: deadline)
-      observation = await examiner.refresh(observation, responsiveEndpoints: window.responsiveEndpoints)
-      window.recordLeaders(from: observation.reached.compactMap(\.status))
-    }
+    await withChildTasks { children in
+      // Start the checks that run alongside the sampling.
+      var window = SamplingWindow(startingWith: first, duration: duration)
+      let ports = children.start {
+        await retryingSilent(checkPorts(of: first, within: timeout), until: start + duration)
+      }
+      let otherPorts = children.start {
+        await retryingSilent(checkOtherPorts(of: first, within: min(timeout, duration)), until: start + duration)
+      }
+      let processes = children.start { await self.processes(in: first) }
+      let servers = children.start { await surveyServers(around: first) }
+      // Leave time for sampling even if the first observation was slow.
+      let earliestEnd = ContinuousClock.now + min(duration / 2, Self.observationInterval)
+      // Heartbeats are counted from the first metrics pages, so start the window after those pages have arrived.
+      let windowStart = first.canCountHeartbeats ? min(.now, start + Self.windowShiftMax) : start
+      let end = max(windowStart + duration * Self.windowStretch, earliestEnd)
+      let tick = min(max(duration / Self.ticksPerWindow, .milliseconds(20)), .seconds(1))
+      repeat {
+        report(observation)
+        let isLastRound = end - .now < Self.observationInterval * 2
+        let roundEnd = isLastRound ? end : .now + Self.observationInterval
+        window.responsiveEndpoints = []
+        await sampleLatencies(of: observation, until: roundEnd, every: tick, into: &window)
+        // Extend the timeout, so that a member that is merely slow isn't mistaken for one that hangs.
+        let roundTimeout = max(timeout, window.slowestResponse * 2)
+        let examiner = limited(to: roundTimeout, until: deadline).awaitingSlowPages(until: deadline)
+        observation = await examiner.refresh(observation, responsiveEndpoints: window.responsiveEndpoints)
+        window.recordLeaders(from: observation.reached.compactMap(\.status))
+        window.recordLatencies(of: observation.probes)
+        window.seconds = (.now - start) / .seconds(1)
+        observation.window = window
+        if Task.isCancelled { return }
+      } while .now < end
+      // An election in progress should not decide the verdict if there is time to wait for its result.
+      while observation.mayBeSettling, .now < min(end + Self.electionOvertime, deadline - timeout) {
+        try? await Task.sleep(for: Self.settlingPollInterval)
+        let examiner = limited(to: timeout, until: deadline).awaitingSlowPages(until: deadline)
+        observation = await examiner.refresh(observation, responsiveEndpoints: window.responsiveEndpoints)
+        window.recordLeaders(from: observation.reached.compactMap(\.status))
+      }
 
-    // Collect the results of the parallel checks, and run the data checks.
-    add(await retryingRefused(await ports, within: Self.portRetryTimeout), to: &observation)
-    if !window.isBrief { window.otherPorts = await otherPorts }
-    let knownProcesses = await processes
-    observation.processes = knownProcesses
-    async let warnings = loggedWarnings(of: knownProcesses, until: deadline + Self.dataCheckOvertime)
-    window.omissions = uncheckedPorts(of: observation)
-    observation = await cancelling(at: deadline + Self.dataCheckOvertime) { [observation, window] in
-      await withDataChecks(observation, window)
+      // Collect the results of the parallel checks, and run the data checks.
+      add(await retryingRefused(await ports.value(), within: Self.portRetryTimeout), to: &observation)
+      if !window.isBrief { window.otherPorts = await otherPorts.value() }
+      let knownProcesses = await processes.value()
+      observation.processes = knownProcesses
+      let warnings = children.start {
+        await loggedWarnings(of: knownProcesses, until: deadline + Self.dataCheckOvertime)
+      }
+      window.omissions = uncheckedPorts(of: observation)
+      observation = await cancelling(at: deadline + Self.dataCheckOvertime) { [observation, window] in
+        await withDataChecks(observation, window)
+      }
+      observation.window?.loggedWarnings = await warnings.value()
+      observation.servers = await servers.value()
+      await inspectHost(in: &observation)
     }
-    observation.window?.loggedWarnings = await warnings
-    observation.servers = await servers
-    await inspectHost(in: &observation)
     if Task.isCancelled { throw CancellationError() }
     return observation
   }

@@ -89,11 +89,13 @@ package struct Examiner: Sendable {
     }
     let settled = observation
     let portTimeout = settled.mayHaveCertificateProblem ? .seconds(5) : Self.briefTimeout(for: settled)
-    async let ports = checkPorts(of: settled, within: portTimeout)
-    async let servers = surveyServers(around: settled)
-    observation.probes = await askAll(observation.probes) { await confirmingSlowness(of: $0) }
-    add(await ports, to: &observation)
-    observation.servers = await servers
+    await withChildTasks { children in
+      let ports = children.start { await checkPorts(of: settled, within: portTimeout) }
+      let servers = children.start { await surveyServers(around: settled) }
+      observation.probes = await askAll(observation.probes) { await confirmingSlowness(of: $0) }
+      add(await ports.value(), to: &observation)
+      observation.servers = await servers.value()
+    }
     await inspectHost(in: &observation)
     return observation
   }

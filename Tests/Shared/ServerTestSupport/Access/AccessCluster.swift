@@ -78,7 +78,7 @@ struct AccessCluster: Sendable {
   private static func startOnce(_ program: String?) async throws -> AccessCluster {
     let folder = TemporaryFolder("etch-access")
     try folder.write(secret, to: "secret")
-    func start(_ name: String, in cluster: [String: Ports], state: String = "new") async throws -> Member {
+    @Sendable func start(_ name: String, in cluster: [String: Ports], state: String = "new") async throws -> Member {
       let certificates = TestCertificates.shared
       let ports = cluster[name]!
       let process = try await ServedProcess.start(
@@ -97,8 +97,8 @@ struct AccessCluster: Sendable {
       return try await Member(process, ports)
     }
     let voters = ["a": Ports(), "b": Ports()]
-    async let starting = start("a", in: voters)
-    var (leader, follower) = (try await start("b", in: voters), try await starting)
+    let started = try await concurrently(["b", "a"]) { try await start($0, in: voters) }
+    var (leader, follower) = (started[0], started[1])
     let status = try await leader.peer(for: .anonymous).succeed(RPCs.status)
     if status.leader != status.header.memberID { swap(&leader, &follower) }
     let peer = leader.peer(for: .anonymous)

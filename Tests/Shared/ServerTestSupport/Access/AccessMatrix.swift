@@ -9,17 +9,15 @@ import Testing
 /// same code and message.
 struct AccessMatrix {
   func check(besideEtcd: Bool) async throws {
-    async let starting = AccessCluster.start(nil)
-    let etcd = besideEtcd ? try await AccessCluster.start(RealEtcd.program("etcd", RealEtcd.newest)) : nil
-    let etch = try await starting
+    let programs: [String?] = besideEtcd ? [nil, RealEtcd.program("etcd", RealEtcd.newest)] : [nil]
+    let clusters = try await concurrently(programs) { try await AccessCluster.start($0) }
+    let (etch, etcd) = (clusters[0], clusters.dropFirst().first)
     for role in TestTier.sample([AccessCluster.Role.learner, .follower, .leader], every: 2) {
-      async let ours = rows(of: etch, at: role)
-      let theirs = try await rows(of: etcd, at: role)
-      compare(try await ours, with: theirs, at: "the \(role)")
+      let tables = try await concurrently([etch, etcd]) { try await rows(of: $0, at: role) }
+      compare(tables[0], with: tables[1], at: "the \(role)")
     }
-    async let ours = gatewayRows(of: etch)
-    let theirs = try await gatewayRows(of: etcd)
-    compare(try await ours, with: theirs, at: "the gateway")
+    let tables = try await concurrently([etch, etcd]) { try await gatewayRows(of: $0) }
+    compare(tables[0], with: tables[1], at: "the gateway")
     try await comparePages(of: etch, with: etcd)
   }
 

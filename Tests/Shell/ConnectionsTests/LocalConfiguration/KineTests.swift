@@ -1,3 +1,4 @@
+import EtcdAPI
 import Foundation
 import TestSupport
 import Testing
@@ -103,15 +104,17 @@ struct KineTests {
     let kine = KineImitation(release)
     kine.write("/registry/pods/web", "first")
     try await kine.serving {
-      async let changes = lines(of: "await --prefix /registry/pods/w", on: kine)
-      try await eventually { kine.watchCount == 1 }
-      kine.write("/registry/pods/db", "other")
-      kine.write("/registry/pods/web", "second")
-      let reported = try await changes
-      #expect(reported == ["PUT", "/registry/pods/web", "second"])
-      for line in ["log --prefix /registry/pods/w", "watch --prefix /registry/pods/w --rev 1 &"] {
-        let history = try await lines(of: line, on: kine).joined()
-        #expect(history.contains("first") && history.contains("second") && !history.contains("other"), "\(line)")
+      try await withChildTasks { children in
+        let changes = children.start { try await lines(of: "await --prefix /registry/pods/w", on: kine) }
+        try await eventually { kine.watchCount == 1 }
+        kine.write("/registry/pods/db", "other")
+        kine.write("/registry/pods/web", "second")
+        let reported = try await changes.value()
+        #expect(reported == ["PUT", "/registry/pods/web", "second"])
+        for line in ["log --prefix /registry/pods/w", "watch --prefix /registry/pods/w --rev 1 &"] {
+          let history = try await lines(of: line, on: kine).joined()
+          #expect(history.contains("first") && history.contains("second") && !history.contains("other"), "\(line)")
+        }
       }
     }
   }

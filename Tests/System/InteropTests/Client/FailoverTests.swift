@@ -35,9 +35,11 @@ struct FailoverTests {
     let etcd = try RemoteEtcd(server.clientURL)
     _ = try await etcd.put(PutRequest("a", "1"))
     server.stop()
-    async let answer = etcd.range(RangeRequest("a"))
-    try await server.restart()
-    #expect(try await answer.values == ["1"])
+    try await withChildTasks { children in
+      let answer = children.start { try await etcd.range(RangeRequest("a")) }
+      try await server.restart()
+      #expect(try await answer.value().values == ["1"])
+    }
   }
 
   @Test("Reads and writes leave a member that has lost its leader", .needsEtcd35)
@@ -101,12 +103,14 @@ struct FailoverTests {
         reports.withLock { $0.append(failure?.cause) }
       }
     }
-    async let answer = etcd.put(PutRequest("a", "1"))
-    try await eventually { reports.withLock { !$0.isEmpty } }
-    try await server.restart()
-    _ = try await answer
-    let seen = reports.withLock { $0 }
-    #expect(seen == ["connection refused: no server is listening there", nil])
+    try await withChildTasks { children in
+      let answer = children.start { try await etcd.put(PutRequest("a", "1")) }
+      try await eventually { reports.withLock { !$0.isEmpty } }
+      try await server.restart()
+      _ = try await answer.value()
+      let seen = reports.withLock { $0 }
+      #expect(seen == ["connection refused: no server is listening there", nil])
+    }
   }
 
   @Test("A server may respond later than the dial timeout, which is for the TCP connection", .needsEtcd35)
@@ -118,10 +122,12 @@ struct FailoverTests {
       $0.dialTimeout = .milliseconds(50)
       $0.waitObserver = .init(reportDelay: .milliseconds(200)) { _ in isLate.store(true, ordering: .relaxed) }
     }
-    async let answer = etcd.put(PutRequest("a", "1"))
-    try await eventually { isLate.load(ordering: .relaxed) }
-    server.thaw()
-    _ = try await answer
+    try await withChildTasks { children in
+      let answer = children.start { try await etcd.put(PutRequest("a", "1")) }
+      try await eventually { isLate.load(ordering: .relaxed) }
+      server.thaw()
+      _ = try await answer.value()
+    }
   }
 
   @Test("A write whose connection breaks fails with a remedy", .needsEtcd35)
@@ -130,15 +136,19 @@ struct FailoverTests {
     let etcd = try RemoteEtcd(server.clientURL)
     _ = try await etcd.put(PutRequest("a", "1"))
     server.freeze()
-    async let error = failure { () async throws(EtcdError) in try await etcd.put(PutRequest("a", "2")) }
-    // It doesn't matter whether the call was sent; it must not hang.
-    try await eventually { etcd.connector.live != nil }
-    server.kill()
-    try await server.restart()
-    let seen = await error
-    if let seen {
-      #expect(seen.message == "the connection to \(server.clientURL) broke before the response arrived")
-      #expect(seen.remedy == "check whether the write was applied before retrying")
+    try await withChildTasks { children in
+      let error = children.start {
+        await failure { () async throws(EtcdError) in try await etcd.put(PutRequest("a", "2")) }
+      }
+      // It doesn't matter whether the call was sent; it must not hang.
+      try await eventually { etcd.connector.live != nil }
+      server.kill()
+      try await server.restart()
+      let seen = await error.value()
+      if let seen {
+        #expect(seen.message == "the connection to \(server.clientURL) broke before the response arrived")
+        #expect(seen.remedy == "check whether the write was applied before retrying")
+      }
     }
   }
 

@@ -34,12 +34,15 @@ struct MemberView: Equatable {
     // If root's token has just ended, this call renews it. A request for a hash wouldn't.
     let status = try await root.authStatus(.init())
     (isAuthEnabled, authRevision) = (status.enabled, status.authRevision)
-    async let hashed = root.hashKV(.init(), at: root.endpoints[0])
-    async let leased = root.leaseLeases(.init())
-    async let raised = root.alarm(.init())
-    (revision, compactedRevision, hash) = try await (hashed.header.revision, hashed.compactRevision, hashed.hash)
-    leases = try await leased.leases.map(\.id).sorted()
-    alarms = try await raised.alarms.sorted { ($0.alarm.rawValue, $0.memberID) < ($1.alarm.rawValue, $1.memberID) }
+    let (hashed, leased, raised) = try await withChildTasks { children in
+      let hashed = children.start { try await root.hashKV(.init(), at: root.endpoints[0]) }
+      let leased = children.start { try await root.leaseLeases(.init()) }
+      let raised = try await root.alarm(.init())
+      return try await (hashed.value(), leased.value(), raised)
+    }
+    (revision, compactedRevision, hash) = (hashed.header.revision, hashed.compactRevision, hashed.hash)
+    leases = leased.leases.map(\.id).sorted()
+    alarms = raised.alarms.sorted { ($0.alarm.rawValue, $0.memberID) < ($1.alarm.rawValue, $1.memberID) }
     if let last, last.authRevision == authRevision {
       (users, roles) = (last.users, last.roles)
     } else {

@@ -26,9 +26,9 @@ import Testing
       let outcome = try await send(step, to: pair, in: view, label)
       tally["\(step.user == "root" ? "root" : "users"): \(outcome)", default: 0] += 1
       let (key, last) = ("k\(number % 10)", view)
-      async let ours = pair.etch.view(reading: key, after: last)
-      let theirs = try await pair.etcd.view(reading: key, after: last)
-      view = try await ours
+      let views = try await concurrently([pair.etch, pair.etcd]) { try await $0.view(reading: key, after: last) }
+      let theirs = views[1]
+      view = views[0]
       if view != theirs { throw Program.Failure(label + view.differences(fromEtcd: theirs)) }
     }
     print("etcd \(version):\n" + tally.sorted { $0.key < $1.key }.map { "\($1)\t\($0)" }.joined(separator: "\n"))

@@ -226,15 +226,19 @@ import Testing
       await lock(7)
       await lock(55)
       // The second lock waits for the first to be released.
-      async let second = peer.ask(
-        RPCs.lock,
-        LockRequest.with {
-          $0.name = "door".data
-          $0.lease = 8
-        })
-      try await eventually { await peer.ask(RPCs.range, RangeRequest("door/8")).contains("kvs") }
-      await ask(RPCs.unlock) { $0.key = "door/7".data }
-      answers.append(await second)
+      try await withChildTasks { children in
+        let second = children.start {
+          await peer.ask(
+            RPCs.lock,
+            LockRequest.with {
+              $0.name = "door".data
+              $0.lease = 8
+            })
+        }
+        try await eventually { await peer.ask(RPCs.range, RangeRequest("door/8")).contains("kvs") }
+        await ask(RPCs.unlock) { $0.key = "door/7".data }
+        answers.append(await second.value())
+      }
       await ask(RPCs.unlock) { $0.key = "door/7".data }
       await ask(RPCs.unlock)
 

@@ -26,7 +26,7 @@ import Testing
       (name, client: "https://127.0.0.1:\(FreePort.pick())", peer: "https://127.0.0.1:\(FreePort.pick())")
     }
     let etcd = RealEtcd.program("etcd", .v35)!
-    func start(_ number: Int) async throws -> ServedProcess {
+    @Sendable func start(_ number: Int) async throws -> ServedProcess {
       let (name, client, peer) = members[number]
       return try await ServedProcess.start(
         [
@@ -35,10 +35,7 @@ import Testing
           members.map { "\($0.0)=\($0.peer)" }.joined(separator: ","), "--auto-tls", "--peer-auto-tls",
         ], program: number == 0 ? etcd : Program.etch, isServe: number != 0)
     }
-    async let first = start(0)
-    async let second = start(1)
-    async let third = start(2)
-    let servers = try await [first, second, third]
+    let servers = try await concurrently([0, 1, 2]) { try await start($0) }
     let skipping = ["--insecure-skip-tls-verify", "--endpoints"]
     for (name, client, _) in members {
       let output = try await Program.run(Program.etch, skipping + [client, "put", name, "1"])

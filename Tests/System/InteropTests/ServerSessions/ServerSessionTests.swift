@@ -25,10 +25,9 @@ import Testing
   }
 
   private func compare(_ session: TerminalSession, _ etcdctl: String) async throws {
-    async let expected = run(session, etcdctl, isOurs: false)
-    async let actual = run(session, etcdctl, isOurs: true)
+    let outcomes = try await concurrently([false, true]) { try await run(session, etcdctl, isOurs: $0) }
     let report = session.differences(
-      ("etcd", try await expected), ("etch", try await actual),
+      ("etcd", outcomes[0]), ("etch", outcomes[1]),
       except: KnownDifference.ofServer)
     #expect(report.isEmpty, "\(report)")
   }
