@@ -66,7 +66,7 @@ final class ProcessDisk: Disk {
     try disk.syncDirectory(path)
   }
 
-  func pin(_ path: String) throws(DiskError) -> PinnedFile? { try disk.pin(path) }
+  func pin(_ path: String) throws(DiskError) -> (any PinnedFile)? { try disk.pin(path) }
 
   private func checkRunning(_ operation: DiskError.Operation, _ path: String) throws(DiskError) {
     if files.withLock({ $0 == nil }) { throw DiskError.ended(operation, path) }

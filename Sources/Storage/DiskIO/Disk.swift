@@ -31,7 +31,7 @@ public protocol Disk: Sendable {
 
   /// Records which file or directory is at a path, to detect later whether it was moved or replaced. Returns nil for a
   /// disk that no other process can change.
-  func pin(_ path: String) throws(DiskError) -> PinnedFile?
+  func pin(_ path: String) throws(DiskError) -> (any PinnedFile)?
 }
 
 public enum FileAccess: Sendable {
@@ -62,7 +62,7 @@ public protocol DiskFile: AnyObject, Sendable {
   func truncate(to size: Int) throws(DiskError)
 
   /// Reserves space up to `size` and extends the file to it; the new bytes read as zeros. On a file system that can't
-  /// reserve space, it only extends the file.
+  /// reserve space, it only extends the file. After a failure, the file has its old size.
   func preallocate(_ size: Int) throws(DiskError)
 
   /// Skips a hole, like `SEEK_DATA`: returns the first position at or after `offset` that may have been written. The
@@ -102,7 +102,10 @@ extension DiskFile {
 }
 
 extension Disk {
-  public func pin(_ path: String) throws(DiskError) -> PinnedFile? { nil }
+  public func pin(_ path: String) throws(DiskError) -> (any PinnedFile)? { nil }
+
+  /// The space on the file system of a path; nil if it is unlimited or unknown.
+  public func space(at path: String) -> DiskSpace? { (try? pin(path))?.space }
 
   /// Reads a whole file.
   public func read(_ path: String, limit: SizeLimit) throws(DiskError) -> [UInt8] {

@@ -112,7 +112,7 @@ public struct PosixDisk: Disk {
     try folder.sync()
   }
 
-  public func pin(_ path: String) throws(DiskError) -> PinnedFile? { try PinnedFile(path) }
+  public func pin(_ path: String) throws(DiskError) -> (any PinnedFile)? { try PosixPinnedFile(path) }
 
   private func makeOwnedDirectory(_ path: String) -> Bool {
     guard mkdir(path, 0o700) == 0 else { return false }

@@ -54,8 +54,12 @@ final class PosixFile: DiskFile {
 
   func preallocate(_ size: Int) throws(DiskError) {
     #if os(Linux)
+      let oldSize = try self.size()
       let number = posix_fallocate(openDescriptor, 0, off_t(size))
-      guard number == 0 else { throw DiskError(.reserve, path, errno: number) }
+      guard number == 0 else {
+        try? truncate(to: oldSize)  // ext4 keeps the blocks that it got before it ran out, which fills the disk.
+        throw DiskError(.reserve, path, errno: number)
+      }
     #else
       if try self.size() < size { try truncate(to: size) }
     #endif

@@ -21,6 +21,8 @@ public final class LogWriter {
   public let folder: String
   /// The bytes of records appended since the log was opened.
   public private(set) var byteCount = 0
+  /// The space that new segments leave free.
+  public var spareRoom: SpareRoom?
   let disk: any Disk
   let segmentSize: Int
   /// Oldest first. The last one is the tail.
@@ -88,7 +90,8 @@ public final class LogWriter {
   /// used as it is, because it may be a mount point, which can be neither created nor renamed.
   /// - Parameter records: the first batch, which must include the metadata.
   public static func create(
-    _ folder: String, on disk: any Disk, _ records: [LogRecord], segmentSize: Int = LogWriter.segmentSize
+    _ folder: String, on disk: any Disk, _ records: [LogRecord], segmentSize: Int = LogWriter.segmentSize,
+    leaving room: SpareRoom? = nil
   ) throws(LogError) -> LogWriter {
     try withLogError { () throws(DiskError) in
       try disk.createDirectory(folder)
@@ -98,10 +101,12 @@ public final class LogWriter {
       var bytes: [UInt8] = []
       Frame.encode(.checksum, [], chain: &chain, into: &bytes)
       for record in records { Frame.encode(record.kind, record.payload, chain: &chain, into: &bytes) }
-      let tail = try create(segment, holding: bytes, in: folder, on: disk, segmentSize)
-      return LogWriter(
+      let tail = try create(segment, holding: bytes, in: folder, on: disk, segmentSize, leaving: room)
+      let writer = LogWriter(
         folder: folder, disk: disk, segmentSize: segmentSize, segments: [segment], tail: tail, position: bytes.count,
         chain: chain, metadata: records.last { $0.kind == .metadata }, state: records.last { $0.kind == .state })
+      writer.spareRoom = room
+      return writer
     }
   }
 
@@ -137,7 +142,7 @@ public final class LogWriter {
     // After a failed append, keep all segments. The lost batch may have recorded the checkpoint that replaces them.
     guard surplus > 0, failure == nil else { return nil }
     segments.removeFirst(surplus)
-    return ReleasedSegments(folder: folder, disk: disk, firstNeeded: segments[0].sequence)
+    return ReleasedSegments(folder: folder, disk: disk, firstNeeded: segments[0])
   }
 
   /// The number of bytes to append until the tail is full or reaches the next multiple of `size`, whichever is first.
@@ -177,7 +182,7 @@ public final class LogWriter {
     Frame.encode(.checksum, [], chain: &chain, into: &bytes)
     if let metadata { Frame.encode(.metadata, metadata.payload, chain: &chain, into: &bytes) }
     if let state { Frame.encode(.state, state.payload, chain: &chain, into: &bytes) }
-    let next = try Self.create(segment, holding: bytes, in: folder, on: disk, segmentSize)
+    let next = try Self.create(segment, holding: bytes, in: folder, on: disk, segmentSize, leaving: spareRoom)
     tail.close()
     tail = next
     segments.append(segment)
@@ -187,12 +192,12 @@ public final class LogWriter {
 
   /// Creates a segment and opens it. After a crash, it exists with its head or not at all.
   private static func create(
-    _ segment: Segment, holding head: [UInt8], in folder: String, on disk: any Disk, _ segmentSize: Int
+    _ segment: Segment, holding head: [UInt8], in folder: String, on disk: any Disk, _ segmentSize: Int,
+    leaving room: SpareRoom?
   ) throws(DiskError) -> any DiskFile {
     let temporary = "\(folder)/\(segment.sequence).tmp"
     let file = try disk.open(temporary, .create)
-    // Ignore a failure, because a disk without room for a whole segment may still have room for the next entries.
-    try? file.preallocate(segmentSize)
+    disk.preallocate(file, to: segmentSize, leaving: room)
     try file.write(head, at: 0)
     try file.sync()
     file.close()
@@ -219,13 +224,16 @@ public final class LogWriter {
 public struct ReleasedSegments: Sendable {
   let folder: String
   let disk: any Disk
-  let firstNeeded: UInt64
+  let firstNeeded: Segment
 
   /// Deletes the segment files, including any left by an earlier attempt. Oldest first, so a crash leaves no gap.
-  public func remove() throws(LogError) {
+  /// - Parameter isSaved: asked immediately before each deletion whether all entries before an index are stored
+  ///   elsewhere. If they aren't, the remaining files stay.
+  public func remove(while isSaved: (_ endIndex: UInt64) -> Bool) throws(LogError) {
     try withLogError { () throws(DiskError) in
       for name in try disk.list(folder) {
-        guard let segment = Segment(fileName: name), segment.sequence < firstNeeded else { continue }
+        guard let segment = Segment(fileName: name), segment.sequence < firstNeeded.sequence else { continue }
+        guard isSaved(firstNeeded.firstIndex) else { break }
         try disk.remove("\(folder)/\(name)")
       }
       try disk.syncDirectory(folder)

@@ -82,6 +82,8 @@ import WAL
     #expect(try keys(Backup("/r", on: disk)) == ["new", "old"])
     try disk.remove("/r/member/snap/db")
     #expect(throws: EtcdError.self) { try Backup("/r", on: disk) }
+    let refusal = #expect(throws: EtcdError.self) { try FolderNode.boot(on: disk, "/r") }
+    #expect(refusal?.code == .dataLoss && refusal?.cause?.contains("restored from a snapshot") == true)
     #expect(try keys(Backup("/r", on: disk, salvages: true)) == ["new"])
   }
 

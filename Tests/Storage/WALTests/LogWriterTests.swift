@@ -93,7 +93,7 @@ import Testing
     for index in 1...5 { try log.append([entry(UInt64(index), size: 20_000)], nextIndex: UInt64(index)) }
     // An earlier removal may have failed.
     _ = log.release(upTo: 2)
-    try log.release(upTo: 3)?.remove()
+    try log.release(upTo: 3)?.remove { _ in true }
     log.close()
     #expect(disk.paths.first == "/d/wal/0000000000000002-0000000000000003.wal")
     #expect(try open(from: 3).entries == (3...5).map { Array(entry($0, size: 20_000).payload) })

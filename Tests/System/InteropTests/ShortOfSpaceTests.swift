@@ -12,6 +12,7 @@ import Testing
       for revision in $(seq 2 140); do printf 'put k < value\\ncompaction %d\\n' $revision; done >writes.etch
       "$0" --data-dir disk/d --config-file five-wals.yaml -f writes.etch >/dev/null
       sequences() { ls disk/d/member/wal | cut -c 16 | xargs; }
+      leave() { head -c $(($(df -B1 --output=avail disk | tail -1) - $1)) /dev/zero >disk/other; }
       serve() {
         "$0" serve --data-dir disk/d --max-wals 5 --listen-peer-urls http://127.0.0.1:0 \\
           --listen-client-urls http://127.0.0.1:$1 --advertise-client-urls http://127.0.0.1:$1 2>log &
@@ -29,7 +30,7 @@ import Testing
   func oldestFileGoes() async throws {
     let script = """
       sequences
-      head -c $(($(df -B1 --output=avail disk | tail -1) - 55000000)) /dev/zero >disk/other
+      leave 55000000
       "$0" serve --data-dir disk/d $2 --listen-peer-urls http://127.0.0.1:0 \\
         --listen-client-urls http://127.0.0.1:$3 --advertise-client-urls http://127.0.0.1:$3 2>log &
       until "$0" --endpoints 127.0.0.1:$3 put k small &>/dev/null; do kill -0 $!; done
@@ -77,8 +78,8 @@ import Testing
       mount -o remount,size=900m disk
       "$0" --data-dir disk/d --config-file five-wals.yaml -c 'repeat 200 put k --ignore-value' >/dev/null
       serve $2
-      head -c $(($(df -B1 --output=avail disk | tail -1) - 15000000)) /dev/zero >disk/other
-      rm disk/d/member/snap/db
+      leave 15000000
+      mv disk/d/member/snap/db disk/moved  # Unlike a deletion, this frees no space.
       until grep -q 'No space left' log; do sleep 0.1; done
       trap - EXIT; kill $!; wait $! || rm disk/other
       sequences
@@ -86,5 +87,32 @@ import Testing
       """
     let output = try await run(script, "\(FreePort.pick())")
     #expect(output.status == 0 && output.text == "0 1 2\n", "\(output)")
+  }
+
+  @Test("A deleted database is written again into its own space, while every WAL file stays", arguments: [false, true])
+  func databaseReusesSpace(isRestored: Bool) async throws {
+    let script = """
+      if $3; then
+        "$0" --nodes 1 -c 'put old 1' -c 'snapshot save backup.db' &>/dev/null
+        rm -r disk/d
+        "$0" snapshot restore backup.db --data-dir disk/d &>/dev/null
+        "$0" --data-dir disk/d --config-file five-wals.yaml -f writes.etch >/dev/null
+      fi
+      "$0" --data-dir disk/d --config-file five-wals.yaml -c 'repeat 20 put k --ignore-value' >/dev/null
+      serve $2
+      before=$(sequences)
+      leave 5000000
+      rm disk/d/member/snap/db
+      until [ -e disk/d/member/snap/db ]; do
+        if grep 'No space left' log; then exit 1; fi
+        [ "$(sequences)" = "$before" ] || [ -e disk/d/member/snap/db ]
+        sleep 0.01
+      done
+      trap - EXIT; kill $!; wait $!
+      "$0" --data-dir disk/d get k --print-value-only | tr -d '\\n' | cmp value
+      if $3; then "$0" --data-dir disk/d get old; fi
+      """
+    let output = try await run(script, "\(FreePort.pick())", "\(isRestored)")
+    #expect(output.status == 0, "\(output)")
   }
 }

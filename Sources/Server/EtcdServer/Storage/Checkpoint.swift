@@ -37,6 +37,9 @@ public struct Checkpoint: Sendable {
   /// With values of about half a page, the file is almost twice as large.
   static func estimatedSize(of state: borrowing ClusterState) -> Int { emptySize + state.store.byteCount }
 
+  /// The size of such a file if half of its space is unused.
+  static func generousSize(of state: borrowing ClusterState) -> Int { 2 * estimatedSize(of: state) }
+
   package enum Bucket: String, CaseIterable {
     case alarm, auth, authRoles, authUsers, cluster, key, lease, members
     case removedMembers = "members_removed"

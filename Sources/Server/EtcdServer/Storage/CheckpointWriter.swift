@@ -2,6 +2,7 @@ import BoltFile
 import DiskIO
 import EtcdAPI
 import Logging
+import Platform
 import Synchronization
 
 /// Writes checkpoints to `member/snap` in the background.
@@ -20,8 +21,10 @@ final class CheckpointWriter: Sendable {
     var totalTime: Duration
   }
 
+  private static let tempName = "db.tmp"
+
   private let folder: String
-  private let disk: any Disk
+  private let disk: GuardedDisk
   private let runtime: any NodeRuntime
   private let logger: Logger
   private let metrics: NodeMetrics
@@ -45,7 +48,7 @@ final class CheckpointWriter: Sendable {
   ///   - recordedIndex: the last log entry in the newest checkpoint that the log has a record of.
   ///   - size: the existing checkpoint's size in bytes.
   init(
-    folder: String, disk: any Disk, runtime: any NodeRuntime, logger: Logger, metrics: NodeMetrics, index: UInt64,
+    folder: String, disk: GuardedDisk, runtime: any NodeRuntime, logger: Logger, metrics: NodeMetrics, index: UInt64,
     recordedIndex: UInt64, size: Int
   ) {
     self.folder = folder
@@ -66,6 +69,9 @@ final class CheckpointWriter: Sendable {
   /// The last log entry that is needed neither for recovery nor as history.
   var releasableIndex: UInt64 { jobs.withLock { min($0.expendableIndex, $0.recordedIndex) } }
 
+  /// Whether `db` is in place, and holds all entries before `index`.
+  func holdsEntries(before index: UInt64) -> Bool { placed.withLock { index <= $0 + 1 && disk.isCheckpointInPlace } }
+
   func allowRelease(upTo index: UInt64) { jobs.withLock { $0.expendableIndex = max($0.expendableIndex, index) } }
 
   /// Writes a checkpoint in the background, and calls `then` with the error, if any.
@@ -82,12 +88,17 @@ final class CheckpointWriter: Sendable {
   }
 
   /// Writes a checkpoint. Must be called on ``NodeLane/checkpoint``, or while that is idle.
+  /// - Parameter isLast: whether the node is shutting down.
   /// - Returns: the error if the checkpoint could not be written. The node can continue: its log is kept until a later
   ///   checkpoint succeeds.
   @discardableResult
-  func write(_ checkpoint: Checkpoint, isTimed: Bool = false) -> EtcdError? {
+  func write(_ checkpoint: Checkpoint, isTimed: Bool = false, isLast: Bool = false) -> EtcdError? {
     let begun = runtime.now
-    let result = Result { () throws(EtcdError) in try write(checkpoint, tempName: "db.tmp") }
+    let result = Result { () throws(EtcdError) in
+      // Free space can be misreported, so ignore it if this checkpoint may be the last chance to save the data.
+      if !isLast, !disk.isDataAtRisk { try checkRoom(for: checkpoint) }
+      return try write(checkpoint, tempName: Self.tempName)
+    }
     let took = runtime.now - begun
     outcome.withLock { outcome in
       outcome.duration = took
@@ -115,6 +126,18 @@ final class CheckpointWriter: Sendable {
       return error
     }
   }
+
+  /// Fails like a full disk if the checkpoint can't fit. An attempt would fill the disk for the WAL and other programs.
+  private func checkRoom(for checkpoint: Checkpoint) throws(EtcdError) {
+    let directory = FolderStorage.snapshotDirectory(folder)
+    guard let room = disk.space(at: directory)?.writableBytes,
+      // Measuring takes a pass over all records, so do it only if the space is tight.
+      room < Double(Checkpoint.generousSize(of: checkpoint.state)), room < Double(StreamedCheckpoint(checkpoint).size)
+    else { return }
+    throw EtcdError(failureMessage, DiskError(.write, "\(directory)/\(Self.tempName)", errno: ENOSPC))
+  }
+
+  private var failureMessage: String { "cannot write the checkpoint \(FolderStorage.checkpointPath(folder))" }
 
   /// Returns the newly written checkpoint, if `db` still holds it. `needsRecord` is false if the log already has a
   /// snapshot record for that index: after a second one, a restart could ignore the entries between the two records.
@@ -145,10 +168,10 @@ final class CheckpointWriter: Sendable {
     beforePlacing: () throws(EtcdError) -> Void = {}
   ) throws(EtcdError) -> Written {
     let path = FolderStorage.checkpointPath(folder)
-    let message = "cannot write the checkpoint \(path)"
     let temporary = "\(FolderStorage.snapshotDirectory(folder))/\(name)"
     let marker = SnapshotMarker(position: checkpoint.position, membership: checkpoint.state.membership)
     let begun = runtime.now
+    placed.withLock { _ in disk.closeDeletedCheckpoint() }  // The lock keeps another thread from placing a new file.
     do {
       let size: Int
       // Fall back to writing if `syncedFile` is gone: the first write after a start removes all temporary files.
@@ -177,8 +200,8 @@ final class CheckpointWriter: Sendable {
     } catch {
       try? disk.remove(temporary)
       switch error {
-      case let error as DiskError: throw EtcdError(message, error)
-      case let error as BoltError: throw EtcdError(message, error)
+      case let error as DiskError: throw EtcdError(failureMessage, error)
+      case let error as BoltError: throw EtcdError(failureMessage, error)
       case let error as EtcdError: throw error
       default: preconditionFailure("a checkpoint fails in one of three ways, not by \(error)")
       }

@@ -74,8 +74,18 @@ extension FolderStorage {
         if lock == nil { lock = try Self.lock(folder, on: disk) }
       }
       let metadata = LogRecord(.metadata, serialized(identity))
-      log = .open(try createLog(walDirectory, with: metadata, message, on: disk, segmentSize))
+      let room = spareRoom(in: folder, afterCheckpointOf: 0)
+      log = .open(try createLog(walDirectory, with: metadata, message, on: disk, segmentSize, leaving: room))
       _ = try? history.add(metadata)
+    }
+    if checkpoint == nil, history.beginsWithRestore {
+      throw EtcdError(
+        .dataLoss, message,
+        cause: """
+          the database \(checkpointPath(folder)) is missing. The member was restored from a snapshot, so its keys can't \
+          be rebuilt from the WAL alone
+          """,
+        remedy: SharedAdvice.damagedDataDirectory)
     }
     guard let storedIdentity = history.identity else {
       throw EtcdError(.dataLoss, message, cause: "the WAL in \(walDirectory) has no member ID")
@@ -197,7 +207,8 @@ extension FolderStorage {
   }
 
   private static func createLog(
-    _ walDirectory: String, with metadata: LogRecord, _ message: String, on disk: any Disk, _ segmentSize: Int
+    _ walDirectory: String, with metadata: LogRecord, _ message: String, on disk: any Disk, _ segmentSize: Int,
+    leaving room: SpareRoom
   ) throws(EtcdError) -> LogWriter {
     // Check again, because the first check of a new directory ran before the lock was taken.
     if try holdsLog(walDirectory, message, on: disk) {
@@ -206,7 +217,8 @@ extension FolderStorage {
         remedy: "try again")
     }
     return try mapLogError(message) { () throws(LogError) in
-      try LogWriter.create(walDirectory, on: disk, [metadata, emptySnapshotRecord], segmentSize: segmentSize)
+      try LogWriter.create(
+        walDirectory, on: disk, [metadata, emptySnapshotRecord], segmentSize: segmentSize, leaving: room)
     }
   }
 }

@@ -18,6 +18,7 @@ import WAL
 /// of it. A snapshot from the leader is stored the same way.
 ///
 /// The log is the history for point-in-time recovery, so old segments are only removed when their space is needed.
+/// Estimates decide when that is, but never whether it is safe: see `remove(_:)`.
 ///
 /// etcd must be able to open the directory after any stop or crash. So a checkpoint is also written if some etcd
 /// release would misread the directory: when the backend file has outdated members at startup, and after any entry for
@@ -101,14 +102,21 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   package static func checkpointPath(_ folder: String) -> String { "\(snapshotDirectory(folder))/db" }
   package static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
 
+  /// The space to keep free for the checkpoint that follows one of this size. Until then, the state can grow.
+  package static func spareRoom(in folder: String, afterCheckpointOf size: Int) -> SpareRoom {
+    SpareRoom(in: snapshotDirectory(folder), byteCount: spareBytes(afterCheckpointOf: size))
+  }
+
+  private static func spareBytes(afterCheckpointOf size: Int) -> Int { size + checkpointLogSize }
+
   public func beginWriting(_ recovered: Checkpoint?) throws(EtcdError) {
     let writer: LogWriter
     do { writer = try self.openWriter() } catch { throw isFull ? error.withRestartAdvice : error }
-    try? release(from: writer)?.remove()
+    remove(release(from: writer))
     guard needsFixForEtcd, let recovered, !checkpoints.isWriting else { return }
     resetCheckpointTriggers(of: recovered.state, at: recovered.position)
     checkpoints.write(recovered)
-    try? recordCheckpoint()?.remove()
+    remove(recordCheckpoint())
   }
 
   /// Returns the open log. The first call repairs what a crash has left in the directory.
@@ -127,7 +135,8 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         }
       }
       let writer: LogWriter
-      do throws(LogError) { writer = try recovered.resume() } catch { throw recordFailure(message, error) }
+      let room = Self.spareRoom(in: folder, afterCheckpointOf: lastCheckpoint.size + bytesSinceCheckpoint)
+      do throws(LogError) { writer = try recovered.resume(leaving: room) } catch { throw recordFailure(message, error) }
       if let copy = recovered.brokenCopy {
         logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
@@ -201,6 +210,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
   public func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {
     guard case .open(let writer) = log else { return }
+    writer.spareRoom?.byteCount = Self.spareBytes(afterCheckpointOf: Checkpoint.generousSize(of: state))
     if let released = recordCheckpoint() ?? releaseEarlierRuns(from: writer) { removeInBackground(released) }
     guard !checkpoints.isWriting else { return }
     let isDueBySize =
@@ -263,8 +273,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   /// Releases the segments that aren't kept as history. On a nearly full disk, it also releases the oldest history, so
   /// that writes can continue.
   private func release(from writer: LogWriter) -> ReleasedSegments? {
-    // If `db` has been deleted, the log may be the data's only copy. Give it up only for a checkpoint that can fit.
-    if attemptedCheckpointSize == 0, disk.isCheckpointMissing { return nil }
+    guard disk.isCheckpointInPlace else { return nil }  // The files would stay, so the log must keep track of them.
     let fittingCount = max(1, writer.segmentCount - excessSegmentCount)
     let surplus = writer.release(upTo: checkpoints.releasableIndex, keeping: retention.minimumSegmentCount)
     let keptCount = writer.segmentCount
@@ -275,10 +284,14 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     return forSpace  // This includes `surplus`, because a release covers every segment before the first one kept.
   }
 
+  /// Deletes each segment only while `db` is in place and holds all its entries. Otherwise the segment may be their only
+  /// copy. Errors are ignored, because the next removal includes any file that is left.
+  private func remove(_ released: ReleasedSegments?) { try? released?.remove(while: checkpoints.holdsEntries) }
+
   private func removeInBackground(_ released: ReleasedSegments) {
     pendingRemovalCount.add(1, ordering: .relaxed)
     runtime.run(on: .checkpoint) { [self] in
-      try? released.remove()
+      remove(released)
       pendingRemovalCount.subtract(1, ordering: .releasing)
     }
   }
@@ -316,7 +329,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   }
 
   /// Writes the log's record of a new checkpoint, and removes the markers of older ones.
-  /// - Returns: the log's segments that are no longer needed. Errors in removing them can be ignored.
+  /// - Returns: the log's segments that are no longer needed.
   private func recordCheckpoint() -> ReleasedSegments? {
     guard let (marker, needsRecord) = checkpoints.takeWritten() else { return nil }
     do {
@@ -350,8 +363,10 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       case .open(let writer):
         let mayStillMisleadEtcd = needsFixForEtcd && lastCheckpoint.failure != nil
         let isDue = checkpoints.placedIndex < lastChangeIndex || mayStillMisleadEtcd
-        if let checkpoint, isDue || disk.isCheckpointMissing, disk.allowsCheckpoints { checkpoints.write(checkpoint) }
-        try? (recordCheckpoint() ?? release(from: writer))?.remove()
+        if let checkpoint, isDue || disk.isCheckpointMissing, disk.allowsCheckpoints {
+          checkpoints.write(checkpoint, isLast: true)
+        }
+        remove(recordCheckpoint() ?? release(from: writer))
         writer.close()
       }
       lock?.close()

@@ -8,18 +8,37 @@ import WAL
 /// It detects this with pins: open files that can tell whether their path still leads to them. It pins the WAL's last
 /// file (the tail) instead of the WAL directory, because a restore may refill the existing directories.
 final class GuardedDisk: Disk {
+  private enum CheckpointFile {
+    /// There has been no database file yet, or it can't be pinned.
+    case unpinned
+    case pinned(any PinnedFile)
+    /// The file was deleted or moved, and its pin has been closed.
+    case abandoned
+
+    init(_ pin: (any PinnedFile)?) { self = pin.map(Self.pinned) ?? .unpinned }
+
+    /// Nil if that is unknown.
+    var isDisplaced: Bool? {
+      switch self {
+      case .unpinned: nil
+      case .pinned(let pin): pin.isDisplaced
+      case .abandoned: true
+      }
+    }
+  }
+
   private let disk: any Disk
   private let snapshotPath: String
   private let checkpointPath: String
-  private let checkpointPin: Mutex<PinnedFile?>
+  private let checkpointFile: Mutex<CheckpointFile>
   /// The last WAL file and the snapshot directory. Each is nil until it exists.
-  private let pins = Mutex<(tail: PinnedFile?, snapshots: PinnedFile?)>((nil, nil))
+  private let pins = Mutex<(tail: (any PinnedFile)?, snapshots: (any PinnedFile)?)>((nil, nil))
 
   init(_ disk: any Disk, folder: String) {
     self.disk = disk
     snapshotPath = FolderStorage.snapshotDirectory(folder)
     checkpointPath = FolderStorage.checkpointPath(folder)
-    checkpointPin = Mutex(try? disk.pin(checkpointPath))
+    checkpointFile = Mutex(CheckpointFile(try? disk.pin(checkpointPath)))
     try? pinSnapshotDirectory()  // Opening the data directory reports any error.
   }
 
@@ -32,17 +51,23 @@ final class GuardedDisk: Disk {
   }
 
   /// True if the database file has been deleted or moved, but the directories are in their places.
-  var isCheckpointMissing: Bool {
-    guard let file = checkpointPin.withLock({ $0 }), file.isDisplaced else { return false }
-    return displacedPin == nil && (try? exists(checkpointPath)) == false
-  }
+  var isCheckpointMissing: Bool { isCheckpointGone && displacedPin == nil }
+
+  /// Whether the database file that this node last read or wrote is still at its path.
+  var isCheckpointInPlace: Bool { isCheckpointDisplaced != true && (try? exists(checkpointPath)) == true }
+
+  /// Whether the database file or the WAL is displaced, so that only a new checkpoint can save the data.
+  var isDataAtRisk: Bool { isCheckpointDisplaced == true || displacedPin != nil }
+
+  /// Frees the space of a deleted database file, which stays occupied while the file is pinned. This is slow.
+  func closeDeletedCheckpoint() { if isCheckpointGone { setCheckpointFile(.abandoned) } }
 
   /// Whether a checkpoint may be written. This can be true even if the WAL is gone, since only a checkpoint can then
   /// save the data. But it must neither end up beside another node's WAL, nor replace a running restore's database.
   var allowsCheckpoints: Bool {
     let (tail, snapshots) = pins.withLock { $0 }
     var isCheckpointOwnOrMissing: Bool {
-      checkpointPin.withLock { $0 }?.isDisplaced == false || (try? exists(checkpointPath)) == false
+      isCheckpointDisplaced == false || (try? exists(checkpointPath)) == false
     }
     if let snapshots, snapshots.isDisplaced {
       // Allow writing to a recreated snapshot directory if the WAL is intact, because the WAL may need a checkpoint.
@@ -53,7 +78,7 @@ final class GuardedDisk: Disk {
   }
 
   /// The free space on the WAL's file system; nil if it is unlimited or unknown.
-  var freeBytesBesideWAL: Double? { pins.withLock { $0.tail }?.freeBytes }
+  var freeBytesBesideWAL: Double? { pins.withLock { $0.tail }?.space?.freeBytes }
 
   func open(_ path: String, _ access: FileAccess) throws(DiskError) -> any DiskFile {
     if access != .read { try checkWritable(.open, path) }
@@ -74,10 +99,7 @@ final class GuardedDisk: Disk {
   func rename(_ path: String, to newPath: String) throws(DiskError) {
     try checkWritable(.rename, path)
     try disk.rename(path, to: newPath)
-    guard newPath == checkpointPath else { return }
-    // Release the previous pin outside the lock, because that frees the old file's space, which is slow.
-    let newPin = try? pin(newPath)
-    _ = checkpointPin.withLock { exchange(&$0, with: newPin) }
+    if newPath == checkpointPath { setCheckpointFile(CheckpointFile(try? pin(newPath))) }
   }
 
   func remove(_ path: String) throws(DiskError) {
@@ -92,14 +114,22 @@ final class GuardedDisk: Disk {
 
   func list(_ path: String) throws(DiskError) -> [String] { try disk.list(path) }
   func exists(_ path: String) throws(DiskError) -> Bool { try disk.exists(path) }
-  func pin(_ path: String) throws(DiskError) -> PinnedFile? { try disk.pin(path) }
+  func pin(_ path: String) throws(DiskError) -> (any PinnedFile)? { try disk.pin(path) }
+
+  private var isCheckpointDisplaced: Bool? { checkpointFile.withLock { $0 }.isDisplaced }
+  private var isCheckpointGone: Bool { isCheckpointDisplaced == true && (try? exists(checkpointPath)) == false }
+
+  private func setCheckpointFile(_ file: CheckpointFile) {
+    // Release the previous pin outside the lock, because that frees the old file's space, which is slow.
+    _ = checkpointFile.withLock { exchange(&$0, with: file) }
+  }
 
   private func pinSnapshotDirectory() throws(DiskError) {
     let snapshots = try pin(snapshotPath)
     pins.withLock { $0.snapshots = $0.snapshots ?? snapshots }
   }
 
-  private var displacedPin: PinnedFile? {
+  private var displacedPin: (any PinnedFile)? {
     let (tail, snapshots) = pins.withLock { $0 }
     if let tail, tail.isDisplaced { return tail }
     if let snapshots, snapshots.isDisplaced { return snapshots }
@@ -113,7 +143,7 @@ final class GuardedDisk: Disk {
     throw DiskError(operation, path, .other, systemText: describe(displaced))
   }
 
-  private func describe(_ displaced: PinnedFile) -> String {
+  private func describe(_ displaced: any PinnedFile) -> String {
     if (try? exists(displaced.path)) == true { return "\(displaced.path) was replaced" }
     let parent = Self.folder(of: displaced.path)
     return "\((try? exists(parent)) == true ? displaced.path : parent) was deleted or moved"

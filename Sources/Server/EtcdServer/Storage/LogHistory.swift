@@ -17,6 +17,8 @@ package struct LogHistory {
   package private(set) var hardState = RaftHardState()
   private(set) var identity: LogMetadata?
   private(set) var byteCount = 0  // The encoded size of the entries read after the checkpoint.
+  /// Whether the records begin with those of a restore, whose keys were never in the log.
+  private(set) var beginsWithRestore = false
   private let folder: String
   private var lastIndex: UInt64?  // The index of the last entry read, or of a later snapshot.
   /// The term of the checkpoint's last entry in the log.
@@ -160,6 +162,8 @@ package struct LogHistory {
           + "to term \(state.term) and commit index \(state.commit)")
     }
     hardState = state
+    // Only a restore records a vote in term 1. A new cluster holds its first election in term 2.
+    if state.term == 1, state.vote != 0 { beginsWithRestore = true }
   }
 
   private func damaged(_ what: String) -> EtcdError {
