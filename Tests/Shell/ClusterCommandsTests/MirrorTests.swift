@@ -71,6 +71,27 @@ struct MirrorTests {
     }
   }
 
+  /// Like a stalled member: one transaction times out, and is applied later.
+  private final class Stalling: EtcdWrapper {
+    let base: any Etcd
+    let stallsNext = Atomic(false)
+    private let held = Mutex<TxnRequest?>(nil)
+
+    init(_ base: any Etcd) { self.base = base }
+
+    func call<Request: Message, Response: Message>(
+      _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
+    ) async throws(EtcdError) -> Response {
+      if let txn = request as? TxnRequest, stallsNext.exchange(false, ordering: .relaxed) {
+        held.withLock { $0 = txn }
+        throw .timeout
+      }
+      return try await base.call(rpc, request, at: endpoint)
+    }
+
+    func recover() async throws { _ = try await base.txn(try #require(held.withLock { $0 })) }
+  }
+
   private func put(_ etcd: EtcdNode, _ key: String, _ value: String) async throws {
     _ = try await etcd.put(PutRequest(key, value))
   }
@@ -143,6 +164,34 @@ struct MirrorTests {
     _ = try await source.txn(.with { $0.success = [deletion, .put("a", "new")] })
     try await eventually { mirror.count == 3 }
     #expect(try await contents(destination) == contents(source))
+  }
+
+  @Test(
+    "A late write is repaired, and nothing is written again without one",
+    arguments: [("1", "2"), ("1", nil), (nil, "2")] as [(String?, String?)])
+  func lateWrite(late: String?, newer: String?) async throws {
+    let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
+    try await put(source, "a", "0")
+    let member = Stalling(destination)
+    let mirror = Mirror(from: source, Data(), to: member, Data())
+    let running = Task { try await mirror.run() }
+    defer { running.cancel() }
+    try await eventually { mirror.count == 1 }
+
+    member.stallsNext.store(true, ordering: .relaxed)
+    for value in [late, newer] {
+      _ = try await source.txn(TxnRequest([value.map { .put("a", $0) } ?? .delete("a")]))
+    }
+    try await eventually { mirror.count == 3 }
+    let revision = destination.revision
+    try await mirror.repairLateWrites()
+    #expect(destination.revision == revision)
+
+    try await member.recover()
+    try #require(try await contents(destination)["a"] == late)
+    try await mirror.repairLateWrites(isLast: true)
+    #expect(try await contents(destination)["a"] == newer)
+    #expect(mirror.count == 3)
   }
 
   @Test("A mirror stops if the destination has lost a batch that a retry skips")

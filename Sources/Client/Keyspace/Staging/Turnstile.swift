@@ -1,13 +1,14 @@
 import Synchronization
 
 /// An async mutex. Unlike with an actor, a task keeps its exclusive access to the value while it is suspended.
-final class Turnstile<Value: Sendable>: Sendable {
+package final class Turnstile<Value: Sendable>: Sendable {
   /// `value` is nil while a task is using it.
   private let state: Mutex<(value: Value?, waiters: [CheckedContinuation<Void, Never>])>
 
-  init(_ value: Value) { state = Mutex((.some(value), [])) }
+  package init(_ value: Value) { state = Mutex((.some(value), [])) }
 
-  func withTurn<Result, Failure>(_ body: (inout Value) async throws(Failure) -> Result) async throws(Failure) -> Result
+  package func withTurn<Result, Failure>(_ body: (inout Value) async throws(Failure) -> Result) async throws(Failure)
+    -> Result
   {
     var value = await take()
     defer {

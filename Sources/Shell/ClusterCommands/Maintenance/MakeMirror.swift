@@ -17,7 +17,8 @@ extension Command {
       affected, and leases are not copied.
 
       If either cluster becomes unavailable, etch says so and waits. It stops when it notices that either was wiped
-      or restored; see `help shell` for the limits.
+      or restored; see `help shell` for the limits. A write that has timed out can still arrive later. If it may have
+      undone a newer change, etch writes that change again, but only while the mirror is running.
 
       With --rev, etch skips the initial copy and mirrors only the changes starting at that revision. When it ends, etch
       prints the command that resumes it. A new initial copy deletes nothing, so keys that were deleted in the meantime
@@ -43,7 +44,7 @@ extension Command {
     } catch {
       failure = error
     }
-    await forgetResumePointIfDestinationWasReset(of: mirror)
+    await checkDestinationAtEnd(of: mirror)
     await destination.close()
     try MirrorEnding(mirror: mirror, invocation: invocation).report(failure)
   }
@@ -87,7 +88,7 @@ private func informIfSourceIsBehind(_ start: Int64, _ invocation: Invocation) as
       remedy: "if the source was wiped or restored, omit --rev"))
 }
 
-/// Runs the mirror, checks that the destination has not been wiped or restored, and prints its progress.
+/// Runs the mirror, checks that the destination has not been wiped or restored, repairs it, and prints its progress.
 private func runAndMonitor(_ mirror: Mirror, _ invocation: Invocation) async throws {
   try await withThrowingTaskGroup(of: Void.self) { group in
     group.addTask { try await mirror.run() }
@@ -95,6 +96,7 @@ private func runAndMonitor(_ mirror: Mirror, _ invocation: Invocation) async thr
       while true {
         try await Task.sleep(for: .seconds(5))
         try await mirror.checkDestination()
+        try await mirror.repairLateWrites()
       }
     }
     group.addTask {
@@ -109,9 +111,16 @@ private func runAndMonitor(_ mirror: Mirror, _ invocation: Invocation) async thr
   }
 }
 
-/// Checks the destination a last time. The check clears the resume revision if the destination was wiped or restored.
-private func forgetResumePointIfDestinationWasReset(of mirror: Mirror) async {
+/// Checks and repairs the destination a last time. The check clears the resume revision if the destination was wiped or
+/// restored.
+private func checkDestinationAtEnd(of mirror: Mirror) async {
   guard mirror.count > 0 else { return }
   // Use a new task, because the current task may have been cancelled.
-  await Task { await CommandTimeout.$current.withValue(.seconds(1)) { _ = try? await mirror.checkDestination() } }.value
+  await Task {
+    let timeout = Duration.seconds(1)
+    try? await CommandTimeout.$current.withValue(timeout) {
+      try await mirror.checkDestination()
+      await cancelling(at: .now + timeout) { _ = try? await mirror.repairLateWrites(isLast: true) }
+    }
+  }.value
 }

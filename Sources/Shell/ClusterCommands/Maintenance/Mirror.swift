@@ -29,6 +29,8 @@ final class Mirror: Sendable {
   private let sourceOutage: Outage
   private let destinationOutage: Outage
   private let progress = Mutex(Progress())
+  /// Only the task whose turn it is may write, because a repair must not overtake a newer change.
+  private let abandonedWrites = Turnstile(AbandonedWrites())
 
   private struct Progress {
     var count = 0
@@ -72,16 +74,7 @@ final class Mirror: Sendable {
   func run() async throws {
     if isResuming { progress.withLock { $0.resumeRevision = start } }
     try await checkDestination()
-    var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] steps, revision in
-      // Called for each confirmed transaction. Infer the revision before it: a put always creates a revision, so
-      // subtract 1. A deletion may have found nothing to delete, so subtract nothing.
-      let hasPut = steps.contains { step in step.changes.contains { $0.new != nil } }
-      progress.withLock { progress in
-        progress.revisionBeforeWrite = min(progress.revisionBeforeWrite, hasPut ? revision - 1 : revision)
-        progress.confirmed.append(steps)
-      }
-    }
-    writer.waitsForUploads = true
+    var writer = makeWriter()
     do {
       let first = isResuming ? start : try await copyAll(by: &writer) + 1
       try await copyChanges(from: first, by: &writer)
@@ -105,6 +98,38 @@ final class Mirror: Sendable {
     if revision < knownRevision { throw .destinationWentBack }
   }
 
+  /// Writes the keys again whose newest change may have been undone by a late write; see ``AbandonedWrites``.
+  /// - Parameter isLast: whether the mirror is ending.
+  func repairLateWrites(isLast: Bool = false) async throws {
+    try await abandonedWrites.withTurn { abandoned in
+      guard abandoned.canUndoNewerWrites, let revision = try? await destination.currentRevision() else { return }
+      var writer = makeWriter()
+      writer.keepsStepsTogether = false
+      // Keep the old state until the repair is complete, because the mirror may be interrupted in the middle of it.
+      var repaired = abandoned
+      try await write(repaired.takeRepairs(at: revision, isLast: isLast), by: &writer, recordingIn: &repaired)
+      abandoned = repaired
+    }
+  }
+
+  private func makeWriter() -> ChangeWriter {
+    var writer = ChangeWriter(etcd: destination, operationsMax: operationsMax) { [self] steps, revision in
+      // Called for each confirmed transaction, to infer the revision before it.
+      let revisionBefore = Self.createsRevision(steps) ? revision - 1 : revision
+      progress.withLock { progress in
+        progress.revisionBeforeWrite = min(progress.revisionBeforeWrite, revisionBefore)
+        progress.confirmed.append(steps)
+      }
+    }
+    writer.waitsForUploads = true
+    return writer
+  }
+
+  /// Whether a transaction certainly creates a revision. A put does, but a deletion may find nothing to delete.
+  private static func createsRevision(_ steps: [ChangeSet.Step]) -> Bool {
+    steps.contains { step in step.changes.contains { $0.new != nil } }
+  }
+
   /// Copies the existing keys, and returns the revision at which they were read.
   private func copyAll(by writer: inout ChangeWriter) async throws -> Int64 {
     // Unlike the changes of one revision, a page of keys may be split across transactions.
@@ -115,7 +140,7 @@ final class Mirror: Sendable {
       while let page = try await retrying(
         hasAnswered: scan.header != nil, reportingTo: sourceOutage, { try await scan.next() })
       {
-        try await write(page.map { step($0.key, $0.value) }, by: &writer)
+        try await copy(page.map { step($0.key, $0.value) }, by: &writer)
       }
     } catch let error as EtcdError where error.is(.futureRevision) {
       throw error.explained(cause: "the source was wiped or restored during the copy")
@@ -148,18 +173,27 @@ final class Mirror: Sendable {
       }
       while let revision = events.first?.kv.modRevision {
         let changes = events.prefix { $0.kv.modRevision == revision }
-        try await write(changes.map { step($0.kv.key, $0.type == .delete ? nil : $0.kv.value) }, by: &writer)
+        try await copy(changes.map { step($0.kv.key, $0.type == .delete ? nil : $0.kv.value) }, by: &writer)
         progress.withLock { $0.resumeRevision = revision + 1 }
         events.removeFirst(changes.count)
       }
     }
   }
 
-  /// Writes the steps, retrying during an outage of the destination. Steps have no conditions, so they can be repeated.
-  private func write(_ steps: [ChangeSet.Step], by writer: inout ChangeWriter) async throws {
-    var knownRevision = progress.withLock { $0.destinationRevision }
+  private func copy(_ steps: [ChangeSet.Step], by writer: inout ChangeWriter) async throws {
+    try await abandonedWrites.withTurn { try await write(steps, by: &writer, recordingIn: &$0) }
+    progress.withLock { $0.count += steps.count }
+  }
+
+  /// Writes the steps, retrying during an outage of the destination.
+  private func write(
+    _ steps: [ChangeSet.Step], by writer: inout ChangeWriter, recordingIn abandoned: inout AbandonedWrites
+  ) async throws {
+    let firstRevision = progress.withLock { $0.destinationRevision }
+    let unknownCount = writer.unknownCount
+    var knownRevision = firstRevision
     progress.withLock { $0.isWriting = true }
-    defer { progress.withLock { $0.isWriting = false } }
+    defer { progress.withLock { ($0.isWriting, $0.confirmed) = (false, []) } }
     do {
       try await retrying(hasAnswered: knownRevision > 0, reportingTo: destinationOutage) {
         // A retry skips the confirmed transactions, so first check that the destination has not lost them.
@@ -171,11 +205,13 @@ final class Mirror: Sendable {
       throw DestinationError(reason: error)
     }
     let newestRevision = try checkWrites(of: writer, follow: knownRevision)
-    progress.withLock { progress in
+    let confirmed = progress.withLock { progress in
       progress.destinationRevision = max(progress.destinationRevision, newestRevision)
-      progress.confirmed = []
-      progress.count += steps.count
+      return progress.confirmed
     }
+    abandoned.record(
+      steps, after: firstRevision, createdRevisions: confirmed.count(where: Self.createsRevision),
+      hadUnknownOutcome: writer.unknownCount > unknownCount)
   }
 
   /// Throws if a transaction since the last check found the destination at a revision below `knownRevision`. Otherwise
