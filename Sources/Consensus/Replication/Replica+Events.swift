@@ -82,8 +82,12 @@ extension Replica {
   /// Reports that a member's process ended. If it led, an election follows soon.
   public mutating func reportLost(_ member: UInt64) {
     raft.reportUnreachable(member)
+    if raft.leader == member { lostLeaderExpiry = now + raft.settings.electionTicks }
     raft.suspectLeader(member)
   }
+
+  /// Whether the leader's process has ended less than an election timeout ago. etcd notices that only after the timeout.
+  public var hasJustLostLeader: Bool { now < lostLeaderExpiry }
 
   public mutating func reportSnapshot(to member: UInt64, isDelivered: Bool) {
     raft.reportSnapshot(to: member, isDelivered: isDelivered)

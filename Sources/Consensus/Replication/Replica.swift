@@ -15,6 +15,8 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
   /// Ticks since the start, and since a leader was last known.
   var now = 0
   var leaderlessTicks = 0
+  /// The tick until which etcd would still follow a leader that this member knows to be lost.
+  var lostLeaderExpiry = 0
   var requests = PendingRequests<Request>()
   var reads: PendingReads<Reader>
   private var retention = LogRetention()

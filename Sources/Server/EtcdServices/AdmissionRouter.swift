@@ -11,8 +11,8 @@ import NIOCore
 ///     everything else              refused         decided by the service
 ///
 /// Calls with `hasleader: true` (Go's `clientv3.WithRequireLeader`, which Kubernetes uses for watches) are refused
-/// while no leader is known, and their open streams end if the member stays without a leader. Otherwise a watch would
-/// wait for events at a member that receives none.
+/// while the member lacks a leader (``RaftStatus/lacksLeader``), and their open streams end if it stays without one.
+/// Otherwise a watch would wait for events at a member that receives none.
 public final class AdmissionRouter: CallRouter {
   private let calls: any CallRouter
   private let node: EtcdNode
@@ -31,7 +31,7 @@ public final class AdmissionRouter: CallRouter {
       return nil
     }
     let demandsLeader = call.metadata("hasleader") == "true"
-    if demandsLeader, raftStatus.leader == 0 {
+    if demandsLeader, raftStatus.lacksLeader {
       call.finish(GRPCStatus(.noLeader))
       return nil
     }

@@ -18,6 +18,12 @@ public struct RaftStatus: Sendable, Equatable {
   public var commitsAlone: Bool
   /// The replication progress of each member. Empty unless this member leads.
   public var progress: [MemberProgress]
+  /// Whether the leader's process has ended less than an election timeout ago.
+  var hasJustLostLeader = false
+
+  /// Whether to refuse calls that require a leader. etcd would not yet have noticed a leader that has just ended, so
+  /// its clients expect the other members to accept their calls meanwhile.
+  public var lacksLeader: Bool { leader == 0 && !hasJustLostLeader }
 }
 
 extension RaftStatus {

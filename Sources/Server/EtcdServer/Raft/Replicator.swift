@@ -325,6 +325,7 @@ final class Replicator: Sendable {
       var now = RaftStatus(worker.replica.raft)
       // Report a follower after a failure, because Raft gets no more messages and would claim to lead forever.
       if worker.failure != nil { (now.role, now.leader, now.progress) = (.follower, 0, []) }
+      now.hasJustLostLeader = worker.failure == nil && worker.replica.hasJustLostLeader
       let before = published.withLock { exchange(&$0, with: (raftStatus: now, time: runtime.now)).raftStatus }
       return (.status(before: before, now: now), worker.notify)
     }

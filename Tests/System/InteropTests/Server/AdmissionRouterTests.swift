@@ -1,4 +1,5 @@
 import EtcdAPI
+import EtcdClient
 import EtcdServices
 import TestSupport
 import Testing
@@ -78,6 +79,30 @@ import Testing
     #expect(await peer.ask(RPCs.range, Self.staleKey).contains("header"))
     try await content.send(.with { $0.progressRequest = WatchProgressRequest() })
     #expect(try await content.next()?.canceled == false)
+  }
+
+  @Test(
+    "Calls that require a leader are accepted for an election timeout after its crash",
+    arguments: [RealEtcd.newest, .etch])
+  func lostLeader(release: RealEtcd.Release) async throws {
+    // The survivor of two members can't elect a leader, so the test doesn't race with an election.
+    var members = try await RealEtcd.startCluster(
+      of: 2, release, .init(arguments: ["--heartbeat-interval", "100", "--election-timeout", "5000"]))
+    let status = try await RemoteEtcd(members[0].clientURL).status(StatusRequest(), at: members[0].clientURL)
+    if status.leader != status.header.memberID { members.reverse() }
+    let survivor = try await RawPeer.connect(members[1].clientAddress)
+    members[0].kill()
+    if release == .etch {
+      try await eventually { await survivor.ask(RPCs.status, StatusRequest()).contains(EtcdError.noLeader.message) }
+    }
+
+    let watch = try await Watch.open(RPCs.watch, on: survivor, metadata: Self.demand)
+    try await watch.send(Self.watchOfKey)
+    #expect(try await watch.next()?.created == true)
+    try await eventually(every: .milliseconds(100)) {
+      await survivor.ask(RPCs.range, Self.staleKey, metadata: Self.demand)
+        == "unavailable: \(EtcdError.noLeader.message)"
+    }
   }
 
   @Test("A removed member refuses the calls that it can no longer answer") func removed() async throws {
