@@ -147,19 +147,35 @@ extension RemoteEtcd {
   ) async throws(EtcdError) {
     let isTrusted = owner === connector || connector.given.contains(live.endpoint)
     let trusted = isTrusted ? live : try await connector.connection(until: deadline)
+    let trustedOwner = isTrusted ? owner : connector
     do throws(EtcdError) {
-      try await authenticator.renew(after: generation, over: trusted, timeout: deadline - .now)
+      try await renewToken(after: generation, over: trusted, of: trustedOwner, until: deadline)
     } catch {
       if error.code == .deadlineExceeded {
         let facts = CallFacts(
           method: RPCs.authenticate.method, endpoint: trusted.endpoint.text, commandTimeout: commandTimeout)
         var timeout = await explained(
-          timeout: .unanswered(facts), facts, over: trusted, of: isTrusted ? owner : connector)
+          timeout: .unanswered(facts), facts, over: trusted, of: trustedOwner)
         timeout.isLoginTimeout = true
         throw timeout
       }
       if !isTrusted, error.code == .unavailable { connector.leave(trusted) }
       throw error
+    }
+  }
+
+  /// Requests a token over `live`, or over a new connection of its owner if `live` no longer takes calls. A proxy that
+  /// limits the age of connections may send GOAWAY together with the refusal of the old token.
+  func renewToken(
+    after generation: Int, over live: Connector.Live, of owner: Connector, until deadline: ContinuousClock.Instant
+  ) async throws(EtcdError) {
+    do throws(EtcdError) {
+      try await authenticator.renew(after: generation, over: live, timeout: deadline - .now)
+    } catch {
+      guard error.code == .unavailable, !live.connection.isOpen,
+        let replacement = try? await owner.connection(until: deadline, .oneRound)
+      else { throw error }
+      try await authenticator.renew(after: generation, over: replacement, timeout: deadline - .now)
     }
   }
 

@@ -300,6 +300,8 @@ final class ResumingWatch: Sendable {
     case .local(.refused, _), .local(.reset, _): break
     case .local where status.isBroken: break
     case .peer where status.code == .unavailable || status.code == .internal: etcd.connector.leave(live)
+    // A learner's refusal has the code `failedPrecondition` since etcd 3.6.
+    case .peer where status.message == EtcdError.notSupportedForLearner.message: etcd.connector.leave(live)
     // etcd's gRPC proxy cancels a stream whose reader is too slow. The code depends on its release.
     case .peer where status.message == EtcdError.cancelled.message: break
     case .local(.httpStatus, _) where status.code == .unavailable: etcd.connector.leave(live)
@@ -345,8 +347,9 @@ final class ResumingWatch: Sendable {
       let live = try await connection()
       // Renew the token first, because a recreated cluster hangs on an old token instead of rejecting it.
       if etcd.authenticator.hasToken {
-        try? await etcd.authenticator.renew(
-          after: state.withLock { $0.generation }, over: live, timeout: etcd.configuration.commandTimeout)
+        try? await etcd.renewToken(
+          after: state.withLock { $0.generation }, over: live, of: etcd.connector,
+          until: .now + etcd.configuration.commandTimeout)
       }
       do throws(GRPCStatus) {
         return use(try await openStream(over: live, etcd.authenticator.metadata?.fields ?? []), live)
@@ -377,7 +380,7 @@ final class ResumingWatch: Sendable {
       Self.tokenErrors.contains(GRPCStatus(cancelReason: refusal.cancelReason).message)
     else { return false }
     state.withLock { $0.hasRenewedToken = true }
-    try await etcd.authenticator.renew(after: generation, over: live, timeout: etcd.commandTimeout)
+    try await etcd.renewToken(after: generation, over: live, of: etcd.connector, until: .now + etcd.commandTimeout)
     return true
   }
 

@@ -95,7 +95,7 @@ final class TLSSetup: Sendable {
         "connect to a host name that the certificate lists, or pass that name with --server-name"
     }
     target.tls = TLSSide(http == .http2 ? contents.context : TLSSetup.makeContext(configuration), verifier: verifier)
-    target.serverHostname = nameToSend(to: endpoint)
+    target.serverHostname = expectedName(of: endpoint)
     return target
   }
 
@@ -111,7 +111,7 @@ final class TLSSetup: Sendable {
     var target = try plainTarget(for: endpoint)
     if usingTLS {
       target.tls = TLSSetup.probingSide
-      target.serverHostname = nameToSend(to: endpoint)
+      target.serverHostname = expectedName(of: endpoint)
     }
     return target
   }
@@ -122,12 +122,6 @@ final class TLSSetup: Sendable {
     target.tunnel = tunnel
     if tunnel == nil { target.proxy = try proxyRules.proxy(for: endpoint.address) }
     return target
-  }
-
-  /// The name to send as SNI; nil for an IP address.
-  private func nameToSend(to endpoint: Endpoint) -> String? {
-    let name = expectedName(of: endpoint)
-    return NetworkAddress.isIP(name) ? nil : name
   }
 
   /// The name or IP address to expect in the server's certificate.

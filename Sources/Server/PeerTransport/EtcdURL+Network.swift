@@ -14,6 +14,6 @@ extension EtcdURL {
     return String(fileName.prefix { $0 != ":" })
   }
 
-  /// The name to send as SNI; nil for a Unix socket or an IP address.
-  var serverName: String? { port == nil || NetworkAddress.isIP(host) ? nil : host }
+  /// The server's name for TLS; nil for a Unix socket.
+  var serverName: String? { port == nil ? nil : host }
 }

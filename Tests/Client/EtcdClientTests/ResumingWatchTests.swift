@@ -3,6 +3,7 @@ import Foundation
 import GRPCWire
 import NIOCore
 import NIOPosix
+import Synchronization
 import TestSupport
 import Testing
 
@@ -28,6 +29,44 @@ import Testing
       call.send(RangeResponse.with { $0.kvs = [.with { $0.value = Data(count: 10_000) }] }.encoded())
       call.finish()
     }
+  }
+
+  /// Ends its first watch after creating it, refuses the second like a learner of etcd 3.6, and holds later ones.
+  private final class Members: CallRouter, HTTPRouter {
+    let watchCount = Atomic(0)
+
+    func hasService(_ name: String) -> Bool { true }
+    func open(_ request: HTTPRequest, _ exchange: HTTPExchange) { exchange.end() }
+
+    func open(_ call: ServerCall) -> (any CallReceiver)? {
+      guard call.path == RPCs.watch.path else { return Responder(call) }
+      switch watchCount.add(1, ordering: .relaxed).newValue {
+      case 1:
+        call.send(WatchResponse.with { $0.created = true }.encoded())
+        call.finish(GRPCStatus(.unavailable, EtcdError.stopped.message))
+      case 2: call.finish(GRPCStatus(.failedPrecondition, EtcdError.notSupportedForLearner.message))
+      default: break
+      }
+      return Responder(call)
+    }
+  }
+
+  @Test("A watch resumes past a learner, whatever the code of its refusal")
+  func learner() async throws {
+    let members = Members()
+    let listener = try await Listener.bind(
+      .host("127.0.0.1", port: 0), calls: members, http: members, group: .singletonMultiThreadedEventLoopGroup)
+    let watch = try await RemoteEtcd("127.0.0.1:\(listener.port!)").watch(WatchCreateRequest())
+    let hasEnded = Atomic(false)
+    let reader = Task {
+      defer { hasEnded.store(true, ordering: .relaxed) }
+      while try await watch.responses.next() != nil {}
+    }
+    try await eventually { members.watchCount.load(ordering: .relaxed) > 2 || hasEnded.load(ordering: .relaxed) }
+    #expect(members.watchCount.load(ordering: .relaxed) > 2)
+    reader.cancel()
+    watch.cancel()
+    await listener.shutDown(within: .zero)
   }
 
   @Test("A watch that gets no response times out, although other calls keep the connection busy")

@@ -124,4 +124,16 @@ struct ReverseProxyTests {
       #expect(try await server.etcdctl("get", "a", "--keys-only").text.isEmpty != isApplied)
     }
   }
+
+  @Test("A token is renewed over a new connection if its refusal arrives with GOAWAY")
+  func loginAfterGoAway() async throws {
+    let server = try await RealEtcd.start()
+    try await server.enableAuthentication(rootPassword: "secret")
+    let proxy = try await ReverseProxy.start(.nginx, before: server.clientPort, settings: "keepalive_requests 1;")
+    // Setting the password again invalidates the token.
+    let output = try await etch(
+      "--endpoints", proxy.clientURL, "--user", "root:secret",
+      input: "user passwd root --new-user-password secret\nput /a 1\n")
+    #expect(output.status == 0 && output.text == "Password updated\nOK\n", "\(output)")
+  }
 }

@@ -9,7 +9,7 @@ public struct GRPCTarget: Sendable {
   public var authority: String
   /// Nil for plain text. The context should offer the application protocol `h2`.
   public var tls: TLSSide?
-  /// The name to send as SNI. It can't be an IP address.
+  /// The server's name, which is sent as SNI unless it is an IP address.
   public var serverHostname: String?
   /// Nil for a direct connection.
   public var proxy: HTTPProxy?

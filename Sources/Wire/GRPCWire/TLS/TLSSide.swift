@@ -20,8 +20,9 @@ public struct TLSSide: Sendable {
 
   /// The handlers for a client's pipeline. If `verify` refuses the server, later handlers get its error.
   ///
-  /// - Parameter serverName: the name to send as SNI, which can't be an IP address.
-  public func clientHandlers(serverName: String?) throws -> [any ChannelHandler] {
+  /// - Parameter host: the server's name or IP address.
+  public func clientHandlers(serverName host: String?) throws -> [any ChannelHandler] {
+    let serverName = host.flatMap(Self.nameToSend)
     guard let verifier = verify.map(VerificationHandler.init) else {
       return [try NIOSSLClientHandler(context: context, serverHostname: serverName)]
     }
@@ -29,6 +30,13 @@ public struct TLSSide: Sendable {
       try NIOSSLClientHandler(context: context, serverHostname: serverName, customVerificationCallback: verifier.check),
       verifier,
     ]
+  }
+
+  /// The name to send as SNI, in which RFC 6066 allows neither a final dot nor an IP address.
+  private static func nameToSend(to host: String) -> String? {
+    var name = host
+    while name.last == "." { name.removeLast() }
+    return name.isEmpty || NetworkAddress.isIP(name) ? nil : name
   }
 
   func serverHandlers() -> [any ChannelHandler] {

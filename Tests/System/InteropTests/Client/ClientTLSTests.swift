@@ -28,6 +28,8 @@ struct ClientTLSTests {
     let server = try await RealEtcd.start(release, .init(server: certificates.server))
     #expect(await put(try client(server.clientURL)) == nil)
     #expect(await put(try client("https://localhost:\(server.clientPort)")) == nil)
+    // Go rejects a final dot in SNI.
+    #expect(await put(try client(server.clientURL) { $0.serverName = "localhost." }) == nil)
     // Without a scheme, the TLS options decide.
     #expect(await put(try client(server.clientAddress)) == nil)
   }
