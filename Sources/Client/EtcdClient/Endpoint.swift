@@ -62,6 +62,7 @@ struct Endpoint: Sendable, Hashable {
   private static func hostAndPort(_ authority: Substring, of text: String) throws(EtcdError) -> NetworkAddress {
     var host = authority
     var port: Substring = ""  // Includes the leading colon.
+    let scalars = authority.unicodeScalars  // A colon that a combining mark follows is not the character ":".
     if authority.hasPrefix("[") {
       guard let close = authority.firstIndex(of: "]") else {
         throw invalid(text, "the IPv6 address has no closing ']'")
@@ -69,17 +70,17 @@ struct Endpoint: Sendable, Hashable {
       host = authority[authority.index(after: authority.startIndex)..<close]
       port = authority[authority.index(after: close)...]
       guard port.isEmpty || port.hasPrefix(":") else { throw invalid(text, "']' must be followed by ':' and a port") }
-    } else if authority.utf8.count(where: { $0 == UInt8(ascii: ":") }) == 1 {
+    } else if let colon = scalars.firstIndex(of: ":"), colon == scalars.lastIndex(of: ":") {
       // Only a single colon separates a port. Several colons without brackets are an IPv6 address.
-      let colon = authority.firstIndex(of: ":")!
-      host = authority[..<colon]
-      port = authority[colon...]
+      host = Substring(scalars[..<colon])
+      port = Substring(scalars[colon...])
     }
     guard !host.isEmpty else { throw invalid(text, "the host is missing") }
     guard !host.contains("@") else { throw invalid(text, "'\(host)' is not a valid host") }
     guard !port.isEmpty else { return .host(String(host), port: defaultPort) }
-    guard let number = UInt16(port.dropFirst()), number > 0 else {
-      throw invalid(text, "the port '\(port.dropFirst())' is not a number from 1 to 65535")
+    let digits = Substring(port.unicodeScalars.dropFirst())
+    guard let number = UInt16(digits), number > 0 else {
+      throw invalid(text, "the port '\(digits)' is not a number from 1 to 65535")
     }
     return .host(String(host), port: Int(number))
   }
