@@ -80,7 +80,10 @@ struct PromptLoopScreenTests {
   @Test("Keys that were typed ahead, and stray ones, answer no question", arguments: ["xterm", "dumb"])
   func strayKeys(type: String) throws {
     let display = try Display(type: type)
-    try display.type("put /s/1 a\rput /s/2 b\rsleep 0.2\rdel -r /s\ry\rdel /s/1\r", until: "delete 2 keys? [y/N] ")
+    let gate = try Gate()
+    display.terminal.type("put /s/1 a\rput /s/2 b\r\(gate.command)\rdel -r /s\ry\rdel /s/1\r")
+    try gate.open()
+    try display.wait(for: "delete 2 keys? [y/N] ")
     try display.type("jjq\r", until: "answer y or n\r\n")
     try display.wait(for: "[y/N] ")
     try display.type("n\r", until: "nothing was written")

@@ -242,10 +242,12 @@ struct PromptLoopTests {
   @Test("Text typed while a command runs appears after the next prompt, and only there")
   func typedAhead() throws {
     let terminal = try PseudoTerminal.prompt()
-    terminal.type("sleep 1\r")
+    let gate = try Gate()
+    terminal.type("\(gate.command)\r")
     let endOfEditing = "\u{1b}[?2004l"
     try terminal.wait(for: endOfEditing)
     terminal.type("put a")
+    try gate.open()
     try terminal.waitForScreen { $0.lines[$0.cursorRow].hasPrefix("etch:memory> put a") }
   }
 

@@ -1,7 +1,11 @@
 import EtcdAPI
+import EtcdClient
 import Foundation
-import TestSupport
+import Synchronization
 import Testing
+
+@testable import ServerTestSupport
+@testable import TestSupport
 
 /// Restarts members that have checkpoints in their folders. They must find the others by the URLs on disk, in any order.
 @Suite(.timeLimit(.minutes(3))) struct RestartTests {
@@ -82,26 +86,21 @@ import Testing
     try await eventually { try await members[0].etch("put", "k", "new", environment: .defaultTimeouts).status == 0 }
     for member in members[..<2] { member.freeze() }
     try members[2].spawn()
+    try await eventually { FreePort.isListening(members[2].clientPort) }
+    // Thaw the others once the client either reports that it is kept waiting, or has its answer.
+    let mayThaw = Atomic(false)
+    let etcd = try RemoteEtcd(members[2].clientURL) {
+      $0.waitObserver = .init(reportDelay: .milliseconds(500)) { _ in mayThaw.store(true, ordering: .relaxed) }
+    }
     try await withChildTasks { children in
-      let read = children.start { try await firstAnswer(of: members[2]) }
-      // By now, the member would have answered if it didn't wait.
-      try await eventually { members[2].log.contains("starting local member") }
-      try await Task.sleep(for: .milliseconds(500))
+      let read = children.start {
+        defer { mayThaw.store(true, ordering: .relaxed) }
+        return try await etcd.range(RangeRequest("k", serializable: true))
+      }
+      try await eventually { mayThaw.load(ordering: .relaxed) }
       for member in members[..<2] { member.thaw() }
-      let output = try await read.value()
-      #expect(output.text == "new\n", "\(output)")
+      #expect(try await read.value().values == ["new"])
     }
-  }
-
-  /// Reads `k` from a member as soon as it listens.
-  private func firstAnswer(of member: RealEtcd) async throws -> Program.Output {
-    var output: Program.Output?
-    try await eventually(orElse: "the member does not listen") {
-      output = try await member.etch(
-        "get", "k", "--consistency=s", "--print-value-only")
-      return output?.errorText.contains("connection refused") == false
-    }
-    return try #require(output)
   }
 
   @Test("After a rolling restart, the members elect a new leader when theirs dies")
