@@ -4,6 +4,8 @@ import ServerProcess
 import ShellCore
 import ShellFlags
 
+Heap.limitArenasToAddressSpace()
+
 // Read the arguments as bytes, because a key or value on the command line need not be valid UTF-8.
 let arguments = (0..<Int(CommandLine.argc)).map { index in
   let argument = CommandLine.unsafeArgv[index]!

@@ -14,6 +14,18 @@ public enum Heap {
     #endif
   }
 
+  /// Under `ulimit -v`, keeps malloc's arenas from using up the address space: each reserves 64 MiB, and every thread
+  /// can get its own. Call this before starting any thread.
+  public static func limitArenasToAddressSpace() {
+    #if canImport(Glibc)
+      let limit = ResourceLimit.addressSpace.current
+      guard limit < .max, getenv("MALLOC_ARENA_MAX") == nil else { return }
+      let gibibytes = Int(limit >> 30)
+      let defaultCount = 8 * sysconf(Int32(_SC_NPROCESSORS_ONLN))
+      if gibibytes < defaultCount { mallopt(M_ARENA_MAX, Int32(max(1, gibibytes))) }
+    #endif
+  }
+
   /// Returns unused pages to the system. Threads that allocate may have to wait meanwhile.
   public static func releaseUnusedPages() {
     #if canImport(Glibc)

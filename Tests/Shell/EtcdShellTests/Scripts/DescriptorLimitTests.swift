@@ -14,12 +14,14 @@ struct DescriptorLimitTests {
     #expect(output.text.lowercased().contains("too many open files") && output.text.contains("ulimit -n"), "\(output)")
   }
 
-  /// Lines for the commands whose examples would reach another host.
+  /// Lines for the commands whose examples would reach another host, or print nothing while they run.
   private static let ownLines = [
     "connect": "connect unix://none.sock --dial-timeout 1s", "make-mirror": "make-mirror -y unix://none.sock",
-    "!": "!true",
+    "!": "!true", "check perf": "watch --prefix '' &\ncheck perf",
+    "check datascale": "watch --prefix '' &\ncheck datascale",
+    "fg": "watch /a &\nput /a 1\nfg 1",
   ]
-  /// Commands whose examples run for a minute, or until a signal ends them.
+  /// Commands whose examples run for a minute, or until a signal ends them. They are stopped at their first result.
   private static let longRunning = ["every", "fg", "elect", "check perf", "check datascale", "make-mirror"]
 
   /// 10 descriptors are the least with which an embedded node starts, and 14 the least for a connection.
@@ -37,7 +39,12 @@ struct DescriptorLimitTests {
       lines.append("exec etch \(nodes) -- bash -c 'ulimit -n 14; exec etch <script'")
     }
     for line in lines {
-      let script = Self.longRunning.contains(name) ? "(\(line)) & sleep 2; kill $!; wait $!" : line
+      let untilResult = """
+        : >log; (\(line)) &>log &
+        while ! grep -qv watching log && kill -0 $! 2>/dev/null; do sleep 0.01; done
+        kill $! 2>/dev/null; wait $!; status=$?; cat log; exit $status
+        """
+      let script = Self.longRunning.contains(name) ? untilResult : line
       let output = try await folder.bash("exec 2>&1; \(script)", environment: ["VISUAL": "true"])
       let ranUntilStopped = script != line && output.status == 128 + SIGTERM
       let printedError = output.status <= 128 && !output.text.isEmpty
@@ -88,6 +95,16 @@ struct DescriptorLimitTests {
       for index in 0..<stackCount { try terminal.run("lock name\(index) sleep 30 &") }
       try terminal.waitForScreen { $0.text.contains("cannot run sleep") }
       #expect(try terminal.run("get a").contains("precious"))
+    }
+
+    @Test("A line that is too long is refused under a limit on the address space", .limitsMemory)
+    func addressSpace() async throws {
+      let output = try await runInShell(
+        """
+        { printf 'put a '; head -c 70000000 /dev/zero | tr '\\0' x; echo; } >script
+        ulimit -v 800000; etch --nodes 1 -f script
+        """)
+      #expect(output.text.contains("longer than 64 MiB"), "\(output)")
     }
   #endif
 
