@@ -22,7 +22,7 @@ do {
   try requireDescriptors(7)
   try ThreadStack.enlargeForTasks()
 } catch {
-  error.endProcess()
+  error.endProcess(status: Shell.status(ofFailure: 1, arguments: arguments))
 }
 
 var environment: [String: String] = [:]

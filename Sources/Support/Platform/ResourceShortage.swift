@@ -10,9 +10,9 @@ public struct ResourceShortage: Error, CustomStringConvertible {
   }
 
   /// Ends the process with this error. Use it only at startup, when there is no data to lose.
-  public func endProcess() -> Never {
+  public func endProcess(status: Int32 = 1) -> Never {
     let remedy = code == EMFILE ? "  remedy: raise the limit on open files (ulimit -n)\n" : ""
     SystemCalls.write("Error: \(self)\n\(remedy)", to: STDERR_FILENO)
-    exit(1)
+    exit(status)
   }
 }

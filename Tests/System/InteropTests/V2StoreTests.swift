@@ -31,4 +31,20 @@ struct V2StoreTests {
     #expect(
       inSnapshot.status == 1 && inSnapshot.errorText.contains("detected custom content in v2store"), "\(inSnapshot)")
   }
+
+  @Test("A v2 command for keys says if it bypasses a real v2 store", .needsEtcd35, arguments: [false, true])
+  func note(hasV2Store: Bool) async throws {
+    let etcd = try await RealEtcd.start(.v35, .init(arguments: ["--enable-v2=\(hasV2Store)"]))
+    func run(_ words: String..., api: String = "2") async throws -> Program.Output {
+      try await Program.run(
+        try #require(RealEtcd.program("etcdctl", .etch)), ["--endpoints", etcd.clientURL] + words,
+        environment: ["ETCDCTL_API": api])
+    }
+    for output in [try await run("set", "/a", "new"), try await run("get", "/a")] {
+      #expect(output.status == 0 && output.text == "new\n", "\(output)")
+      #expect(output.errorText.contains("note: this server has a separate v2 store") == hasV2Store, "\(output)")
+    }
+    #expect(try await run("member", "list").errorText.isEmpty)
+    #expect(try await run("get", "/a", api: "3").errorText.isEmpty)
+  }
 }

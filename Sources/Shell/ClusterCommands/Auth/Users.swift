@@ -33,6 +33,7 @@ extension Command {
     }
     do {
       let response = try await invocation.etcd.userAdd(request)
+      if !request.options.noPassword { invocation.noteIfBlank(request.password, of: request.name) }
       try await invocation.show(.accessChange("User \(request.name) created", response.header))
     } catch let error as EtcdError where error.is(.userAlreadyExists) && invocation[existsOK] {
       try await invocation.show(.accessChange("User \(request.name) exists already", ResponseHeader()))
@@ -107,6 +108,7 @@ extension Command {
         $0.name = name
         $0.password = password
       })
+    invocation.noteIfBlank(password, of: name)
     try await invocation.show(.accessChange("Password updated", response.header))
   }
 
@@ -145,6 +147,19 @@ extension Command {
         $0.role = role
       })
     try await invocation.show(.accessChange("Role \(role) is revoked from user \(user)", response.header))
+  }
+}
+
+extension Invocation {
+  /// etcd accepts an empty password, but it usually comes from a variable that was not set. Under etcdctl's name,
+  /// etch stays silent, because scripts expect etcdctl's exact output.
+  fileprivate func noteIfBlank(_ password: String, of user: String) {
+    guard password.isEmpty, session.program == .etch else { return }
+    let name = Quoting.quoted(Array(user.utf8))
+    session.note(
+      Warning(
+        "the password of \(name) is empty, so anyone may be able to log in as this user",
+        remedy: "set a password", run: ["user passwd \(user)"]))
   }
 }
 

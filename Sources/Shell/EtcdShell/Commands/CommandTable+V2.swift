@@ -1,6 +1,7 @@
 import ClusterCommands
 import Essentials
 import EtcdAPI
+import EtcdClient
 import KeyCommands
 import ShellCore
 import ShellFlags
@@ -18,7 +19,23 @@ extension CommandTable {
     ] + Command.unsupported, for: .etcdctl)
 }
 
+extension Session {
+  /// Tells the user if a v2 command for keys has run on a server that has a real v2 store, which the command bypassed.
+  func noteSeparateV2Store(after words: [Word]) async {
+    guard program == .etcdctl, !connection.followsEtcdctl,
+      table.command(namedIn: words, globals: table.commonFlags)?.usesKeys == true,
+      await (etcd.unwrapped as? RemoteEtcd)?.servesV2Store(within: .milliseconds(500)) == true
+    else { return }
+    note(
+      Warning(
+        "this server has a separate v2 store, but this command used the v3 keys, which v2 clients don't see",
+        remedy: "to use the v2 store, run etcd's own etcdctl 3.4 or 3.5"))
+  }
+}
+
 extension Command {
+  fileprivate var usesKeys: Bool { parameters.contains { $0.kind == .key || $0.kind == .directory } }
+
   fileprivate static let getV2 = Command(
     "get", group: .keys, summary: "Prints the value of a key", parameters: [Parameter("key", .key)],
     flags: [

@@ -25,6 +25,21 @@ extension Launch {
     return rest
   }
 
+  /// The words from the command's name on, in a command line whose flags may be invalid. Empty if there is no command,
+  /// or if the program was not started as etch.
+  static func intendedCommand(in arguments: [[UInt8]]) -> [Word] {
+    var words = arguments.map { Word($0, endsBare: false) }[...]
+    guard let path = words.popFirst()?.text, ProgramName(path: path) == .etch else { return [] }
+    let flagsWithValue = (GlobalFlags.program + GlobalFlags.all).filter(\.needsValue)
+    let spellings = flagsWithValue.map { "--\($0.name)" } + flagsWithValue.compactMap(\.shorthand).map { "-\($0)" }
+    // Skip other words too, because they may be the values of unknown flags.
+    while let word = words.first, word.text != "--" {
+      if CommandTable.standard.beginsCommand(word.text) { return Array(words) }
+      words = words.dropFirst(spellings.contains(word.text) ? 2 : 1)
+    }
+    return []
+  }
+
   /// Moves connection flags, and others such as `--strict`, out of the command's words. They are accepted anywhere on
   /// the line, but the command doesn't know them.
   static func extractSessionFlags(

@@ -35,10 +35,10 @@ public struct Shell: Sendable {
     }
     let terminal = Terminal(environment: environment)
     var console = makeConsole(for: terminal)
-    var command: [Word] = []
+    var command: [Word]?  // Nil until the command line has been parsed.
     do {
       var launch = try Launch(arguments: arguments, environment: environment, isInteractive: terminal.isInputTerminal)
-      if case .oneShot(let words) = launch.mode, program == .etch { command = words }
+      command = if case .oneShot(let words) = launch.mode, program == .etch { words } else { [] }
       if launch.runsProgram {
         launch.programOutput = Self.reserveStandardOutput()
         console = makeConsole(for: Terminal(environment: environment))  // Standard output has changed.
@@ -48,8 +48,14 @@ public struct Shell: Sendable {
     } catch {
       let mask = SecretMask(arguments.dropFirst().map { Word($0, endsBare: false) }, table: .standard)
       let masked = mask.applied(to: addingServerFlagAdvice(in: error))
-      return CommandTable.standard.status(ofFailure: Self.report(masked, console, program), in: command)
+      let status = Self.report(masked, console, program)
+      return CommandTable.standard.status(ofFailure: status, in: command ?? Launch.intendedCommand(in: arguments))
     }
+  }
+
+  /// The exit status for a failure that precedes ``run(arguments:environment:)``. It depends on the command.
+  public static func status(ofFailure status: Int32, arguments: [[UInt8]]) -> Int32 {
+    CommandTable.standard.status(ofFailure: status, in: Launch.intendedCommand(in: arguments))
   }
 
   /// Explains where one of etcd's server flags belongs, if the shell has rejected it.
@@ -170,6 +176,7 @@ public struct Shell: Sendable {
   private func runOneShot(_ words: [Word], _ session: Session) async -> Int32 {
     session.recordReadOnlyContexts(among: (try? session.contexts().known) ?? [:])
     let status = await session.runSingleCommand(words, showing: session.show)
+    await session.noteSeparateV2Store(after: words)
     return await session.end(after: status)
   }
 
