@@ -29,8 +29,8 @@ package struct Notices {
   /// A normal election can leave a single poll without a leader, which isn't worth a notice.
   private static let leaderlessPollsBeforeNotice = 2
 
-  /// When each endpoint that is down was first seen to be down.
-  private var downSince: [String: ContinuousClock.Instant] = [:]
+  /// For each endpoint that is down, when that was first seen, and what its notice called it.
+  private var downSince: [String: (time: ContinuousClock.Instant, name: String)] = [:]
   private var leadership: SamplingWindow.Leadership?
   /// The number of consecutive polls without a leader.
   private var leaderlessPolls = 0
@@ -41,6 +41,8 @@ package struct Notices {
   private var hasAnyMemberResponded = false
   /// Why writes are failing, short enough to fit into the prompt; nil if writes work.
   package private(set) var outage: String?
+  /// How many of the voters are running, such as `2/3`; nil unless one of them is known to be down.
+  package private(set) var runningVoters: String?
   /// While true, a lack of space is not announced, because the user is already dealing with it.
   package var isFreeingSpace = false
   private let mayLackRootRole: Bool
@@ -61,18 +63,22 @@ package struct Notices {
     for probe in observation.probes {
       let condition = observation.condition(of: probe)
       if condition == .down, downSince[probe.endpoint] == nil {
-        downSince[probe.endpoint] = probe.time
-        let reason = probe.failure?.reason ?? "a different member is now using this address"
-        var notice = "\(probe.endpoint) is not responding: \(reason)"
+        let reason = probe.failure?.briefReason ?? "a different member is now using this address"
+        // Unless the member is known to be down, the problem may lie with its address, so the notice includes that.
+        let downMember = diagnosis.downMembers.first { $0 == probe.member }
+        let name = downMember.map(observation.commandArgument) ?? probe.nameAndEndpoint
+        downSince[probe.endpoint] = (probe.time, name)
+        var notice = "\(name) is \(downMember == nil ? "not responding" : "down"): \(reason)"
         // Add the remedy if the session has never worked, because its settings may be wrong.
         if !hasAnyMemberResponded, let remedy = probe.failure?.remedy { notice += "\n  remedy: \(remedy)" }
-        sentences.append(notice)
-      } else if condition.isRunning, let since = downSince.removeValue(forKey: probe.endpoint) {
+        if !sentences.contains(notice) { sentences.append(notice) }  // A member may have several endpoints.
+      } else if condition.isRunning, let (since, name) = downSince.removeValue(forKey: probe.endpoint) {
         hasMemberReturned = true
         let state = condition == .unreachable ? "is connected to its peers" : "is responding"
-        sentences.append("\(probe.endpoint) \(state) again after \((probe.time - since).components.seconds) s")
+        sentences.append("\(name) \(state) again after \((probe.time - since).components.seconds) s")
       }
     }
+    runningVoters = diagnosis.runningVotersText
     guard observation.isAnyMemberResponding else {
       outage = observation.probes(.unknown).isEmpty ? "no answer" : "health unknown"
       return sentences
@@ -166,5 +172,29 @@ package struct Notices {
     if let remedy = failure.remedy { notice += "\n  remedy: \(remedy)" }
     for command in failure.commands { notice += "\n  \(command.promptLine)" }
     return [notice]
+  }
+}
+
+extension Diagnosis {
+  /// The members that `status` reports as down or as not started, except those that their peers still hear from.
+  fileprivate var downMembers: [Member] {
+    let absences = findings.filter { [.memberDown, .memberUnstarted].contains($0.code) }
+    return observation.members.filter { member in
+      absences.contains { $0.concerns(member) } && !observation.isRunning(member)
+    }
+  }
+
+  fileprivate var runningVotersText: String? {
+    guard downMembers.contains(where: { !$0.isLearner }) else { return nil }
+    let runningCount = observation.members.count { !$0.isLearner && observation.isRunning($0) }
+    return "\(runningCount)/\(observation.voterCount)"
+  }
+}
+
+extension Observation {
+  /// True even if this client can't use the member, for example because of its certificate.
+  fileprivate func isRunning(_ member: Member) -> Bool {
+    let hasRejectedHandshake = probes.contains { $0.member == member && $0.failure?.connectionProblem == .certificate }
+    return condition(of: member).isRunning || isHeardByPeers(member) == true || hasRejectedHandshake
   }
 }

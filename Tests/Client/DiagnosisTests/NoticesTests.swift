@@ -25,7 +25,7 @@ struct NoticesTests {
     let down = healthy.with { $0.stop("c", isGiven: false) }
     #expect(
       announced(healthy, healthy, down, down, healthy).sentences
-        == [[], [], ["c:2379 is not responding: connection refused"], [], ["c:2379 is responding again after 2 s"]])
+        == [[], [], ["c is down: connection refused"], [], ["c is responding again after 2 s"]])
   }
 
   @Test("Of members that disagree about the leader, the one with the newest term is right")
@@ -104,5 +104,33 @@ struct NoticesTests {
       ])
     #expect(notices.sentences(afterNewConnection: expired) == [])
     #expect(notices.sentences(afterNewConnection: nil) == ["new connections are possible again"])
+  }
+
+  @Test("The prompt counts the voters if one is down, but not if its peers still hear from it")
+  func runningVoters() {
+    func poll(_ scene: Scene) -> (sentences: [String], count: String?) {
+      var notices = Notices()
+      return (notices.sentences(after: scene.diagnosis), notices.runningVoters)
+    }
+    let down = healthy.with { $0.stop("c") }
+    let leaderPage = Scene.page("a", "etcd_server_is_leader 1\n" + Scene.connections(to: ["b", "c"]))
+    let heard = down.with { $0["a"].metrics = leaderPage }
+    #expect(poll(healthy) == ([], nil))
+    #expect(poll(down) == (["c is down: connection refused"], "2/3"))
+    #expect(poll(heard) == (["c at c:2379 is not responding: connection refused"], nil))
+    #expect(poll(heard.with { $0["c"].isGiven = false }) == ([], nil))
+    #expect(poll(down.with { $0["c"].failure?.connectionProblem = .certificate }).count == nil)
+    let learner = down.with { scene in
+      scene.members[2].isLearner = true
+      scene["c"].member = scene.members[2]
+    }
+    #expect(poll(learner) == (["c is down: connection refused"], nil))
+    // Behind a forwarded port, nothing is known about the other members.
+    let forwarded = healthy.with { scene in
+      for name in ["b", "c"] { scene.stop(name, isGiven: false) }
+      scene["a"].metrics = nil
+      scene["a"].endpoint = "localhost:9"
+    }
+    #expect(poll(forwarded) == ([], nil))
   }
 }

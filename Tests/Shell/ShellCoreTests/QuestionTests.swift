@@ -113,7 +113,7 @@ struct QuestionTests {
     try await cluster.perform(.kill(follower))
     let seen = await Examiner(cluster, lab: cluster).examine()
     #expect(seen.probes.map(\.name).sorted() == ["node-1", "node-2", "node-3"])
-    #expect(Diagnosis(seen).findings.map(\.text) == ["\(follower) is not responding: \(follower) is stopped"])
+    #expect(Diagnosis(seen).findings.map(\.text) == ["\(follower) is stopped"])
     #expect(Diagnosis(seen).findings.first?.commands == ["lab start \(follower)"])
     await cluster.close()
   }

@@ -43,6 +43,10 @@ import Testing
     let remote = Session.Node(etcd: StubEtcd(), name: "10.0.0.1:2379", kind: .remote)
     var text = PromptText(node: remote, settings: Settings(), isColored: false)
     #expect(text.prompt.text == "10.0.0.1:2379> ")
+    text.runningVoters = "2/3"
+    #expect(text.prompt.text == "10.0.0.1:2379 2/3> ")
+    text.failover = "node-c"
+    #expect(text.prompt.text == "10.0.0.1:2379 2/3 via node-c> ")
     text.outage = "no quorum 1/3"
     #expect(text.prompt.text == "10.0.0.1:2379 no quorum 1/3> ")
   }

@@ -71,7 +71,7 @@ import Testing
       try await prompt.insist("cluster-health", until: "cluster is degraded")
       if first == "a" {
         try await prompt.isTold("* failed over to node-", after: start)
-        try await prompt.isTold("\(cluster.clientURL("a")) via node-", after: start)
+        try await prompt.isTold("\(cluster.clientURL("a")) 3/5 via node-", after: start)
         let script = try await etch(
           "--endpoints", cluster.clientURL("a"), "-c", "get one", environment: .defaultTimeouts)
         #expect(script.errorText.contains("cannot reach etcd"), "\(script)")

@@ -33,6 +33,9 @@ extension EtcdError {
   /// The most specific description: `connection refused` rather than `cannot reach etcd`.
   package var reason: String { cause ?? message }
 
+  /// The reason for a sentence that already says that the server is not responding.
+  var briefReason: String { connectionProblem == .refused ? "connection refused" : reason }
+
   /// True if permission was denied. This matches the message, because etcd doesn't always use gRPC's code for that.
   package var isDenial: Bool { message.contains("permission denied") || message.contains("user name is empty") }
 

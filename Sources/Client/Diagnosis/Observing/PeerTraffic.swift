@@ -93,6 +93,10 @@ extension Observation {
     return isSilenceConclusive ? false : nil
   }
 
+  package var hasMemberThatOnlyPeersHear: Bool {
+    members.contains { !condition(of: $0).isResponding && isHeardByPeers($0) == true }
+  }
+
   /// True if a load balancer returned the member's metrics, or if it is the leader that confirmed a read.
   private func hasRespondedIndirectly(_ member: Member) -> Bool {
     witnesses.contains { $0.memberID == member.id && $0[.hasLeader] == 1 }

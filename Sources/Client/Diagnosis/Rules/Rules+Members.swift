@@ -60,9 +60,14 @@ extension Rules {
     _ code: Finding.Code, _ severity: Finding.Severity, _ probe: Probe, reason: String, remedy: String?,
     run commands: [SuggestedCommand] = []
   ) -> Finding {
-    Finding(
-      code, severity, of: probe, "\(probe.nameAndEndpoint) does not answer: \(reason)",
-      plainly: "\(probe.nameAndEndpoint) is not responding: \(reason)", remedy: remedy, run: commands)
+    var briefReason = reason
+    if let failure = probe.failure { briefReason.replace(failure.reason, with: failure.briefReason) }
+    // An embedded cluster's reason, such as "node-3 is stopped", says everything.
+    let text =
+      reason.hasPrefix("\(probe.name) is ") ? reason : "\(probe.nameAndEndpoint) is not responding: \(briefReason)"
+    return Finding(
+      code, severity, of: probe, "\(probe.nameAndEndpoint) does not answer: \(reason)", plainly: text, remedy: remedy,
+      run: commands)
   }
 
   private static func noResponse(_ probe: Probe, _ observation: Observation) -> Finding {
@@ -118,8 +123,7 @@ extension Rules {
       return finding(remedy: failure.remedyWithCommands)
     }
     // Replacing a member discards its data, so that command is only mentioned and not offered as the one to run.
-    let restart =
-      "nothing listens there, so find the reason in the member's log, and start it with its existing data directory"
+    let restart = "find the reason in the member's log, and start it with its existing data directory"
     guard let member = probe.member, let replacement = observation.replacementCommands(for: member).first else {
       return finding(remedy: restart)
     }

@@ -98,6 +98,7 @@ package final class Session: Sendable {
     var variables = Variables()
     var revisionTimes = RevisionTimes()
     var outage: String?
+    var runningVoters: String?
     var isFreeingSpace = false
     var isRestartingMembers = false
     var transactionPart: TransactionPart?
@@ -244,6 +245,12 @@ package final class Session: Sendable {
     set { state.withLock { $0.outage = newValue } }
   }
 
+  /// How many remote voters are running, for the prompt: `2/3`. Nil unless one of them is known to be down.
+  package var runningVoters: String? {
+    get { state.withLock { $0.runningVoters } }
+    set { state.withLock { $0.runningVoters = newValue } }
+  }
+
   /// True while `fix nospace` runs, so that the prompt doesn't recommend it.
   package var isFreeingSpace: Bool {
     get { state.withLock { $0.isFreeingSpace } }
@@ -382,6 +389,7 @@ package final class Session: Sendable {
         state.node = next
         state.connection = connection
         state.outage = nil
+        state.runningVoters = nil
       }
       state.viewpoint.revision = 0
       // Revision numbers of one cluster mean nothing in another.

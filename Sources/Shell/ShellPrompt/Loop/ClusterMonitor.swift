@@ -22,6 +22,9 @@ struct ClusterMonitor: Sendable {
   var pollsPerConnection = 60
   /// Metrics are fetched only once in this many polls, because they cost a member far more than the rest of a poll.
   private static let pollsPerMetrics = 30
+  /// Metrics are also fetched in this many polls after a member has stopped responding. A member that is shutting down
+  /// refuses clients up to seven seconds before it leaves its peers, and only their metrics show that it has left.
+  private static let pollsAfterLoss = 10
 
   /// Runs until its task is cancelled.
   func run() async {
@@ -70,6 +73,7 @@ struct ClusterMonitor: Sendable {
     var last: Observation?
     var clusterID: UInt64 = 0
     var pollCount = 0
+    var nextPollWithoutMetrics = 0
     var failover = session.failover?.url
     let memberDiscovery = Task { await session.learnMembers(through: etcd, every: pause) }
     if let user = session.node.user { await reportAccess(of: user, on: etcd) }
@@ -77,9 +81,13 @@ struct ClusterMonitor: Sendable {
       // Sample `fix nospace` and rolling restarts before and after the poll, as either may start or end during it.
       let wasFreeingSpace = session.isFreeingSpace
       let wasRestarting = session.isRestartingMembers
-      let refreshesMetrics = pollCount % Self.pollsPerMetrics == 0  // Otherwise the last metrics may be reused.
+      let mayBeShuttingDown = pollCount < nextPollWithoutMetrics && last?.hasMemberThatOnlyPeersHear == true
+      let refreshesMetrics = pollCount % Self.pollsPerMetrics == 0 || mayBeShuttingDown
       let observation = await examiner.observe(.readOnly, after: refreshesMetrics ? nil : last)
       if session.connection != connection { break }
+      if let last, observation.reached.count < last.reached.count {
+        nextPollWithoutMetrics = pollCount + 1 + Self.pollsAfterLoss
+      }
       notices.isFreeingSpace = wasFreeingSpace || session.isFreeingSpace
       // A rolling restart reports its own progress. The first poll after it announces whatever is still wrong.
       let isQuiet = wasRestarting || session.isRestartingMembers
@@ -91,7 +99,7 @@ struct ClusterMonitor: Sendable {
       }
       if observation.clusterID != 0 { clusterID = observation.clusterID }
       recordNewest(of: observation.reached.map(\.revision))
-      showOutage(notices.outage)
+      showInPrompt(notices)
       observed(observation, connection)
       await session.follow(observation, of: connection)  // May fail over to another member, or back.
       if session.connection != connection { break }
@@ -149,9 +157,11 @@ struct ClusterMonitor: Sendable {
     return try? session.open(connection).etcd
   }
 
-  private func showOutage(_ outage: String?) {
-    guard !Task.isCancelled, session.outage != outage else { return }
-    session.outage = outage
+  private func showInPrompt(_ notices: Notices) {
+    let hasChanged = session.outage != notices.outage || session.runningVoters != notices.runningVoters
+    guard !Task.isCancelled, hasChanged else { return }
+    session.outage = notices.outage
+    session.runningVoters = notices.runningVoters
     promptChanged()
   }
 

@@ -7,13 +7,15 @@ import ShellCore
 ///     etch:memory /app/>                in a directory
 ///     10.0.0.1:2379 (3)>                with three endpoints
 ///     joe@prod>                         as the user joe, in the context named prod
-///     prod no quorum 1/3>    prod no answer>    prod via node-c>
+///     prod 2/3>    prod no quorum 1/3>    prod no answer>    prod via node-c>
 struct PromptText {
   var node: Session.Node
   var settings: Settings
   var viewpoint = Viewpoint()
   /// The reason why remote nodes accept no writes; nil if they do.
   var outage: String?
+  /// How many remote voters are running, if one is down.
+  var runningVoters: String?
   /// The member that is used in place of the configured endpoints.
   var failover: String?
   var isColored: Bool
@@ -31,8 +33,8 @@ struct PromptText {
       if node.isEmbedded { return paint("etch:\(node.shortName)", Self.good) }
       let name = paint(node.shortName, node.style)
       if let outage { return name + " " + paint(outage, Self.bad) }
-      if let failover { return name + " " + paint("via \(failover.escapingControls)", Self.warning) }
-      return name
+      let warnings = [runningVoters, failover.map { "via \($0.escapingControls)" }].compactMap(\.self)
+      return ([name] + warnings.map { paint($0, Self.warning) }).joined(separator: " ")
     }
     let count = "\(quorum.reachableCount)/\(quorum.voterCount)"
     guard quorum.isReached else { return paint("etch:no quorum \(count)", Self.bad) }
@@ -53,6 +55,6 @@ extension PromptText {
   init(_ session: Session, isColored: Bool) {
     self.init(
       node: session.node, settings: session.settings, viewpoint: session.viewpoint, outage: session.outage,
-      failover: session.failover?.name, isColored: isColored)
+      runningVoters: session.runningVoters, failover: session.failover?.name, isColored: isColored)
   }
 }

@@ -76,7 +76,8 @@ struct ClusterMonitorTests {
     let others = members.filter { $0.name != name }
 
     first.kill()
-    try await watched.isTold("* \(first.clientURL) is not responding: connection refused")
+    try await watched.isTold(": connection refused")
+    try await eventually { watched.session.runningVoters == "2/3" }
     // With or without a phase without a leader, depending on when the monitor polls.
     try await watched.isTold("(term ")
     others[0].kill()
@@ -88,8 +89,9 @@ struct ClusterMonitorTests {
     try first.spawn()
     try others[0].spawn()
     try await watched.isTold("is the leader: writes are accepted again (term ", after: "no leader")
-    try await watched.isTold("* \(first.clientURL) is responding again after ")
+    try await watched.isTold(" is responding again after ")
     try await watched.isShown(nil)
+    try await eventually { watched.session.runningVoters == nil }
     try await watched.run("put a 2")
     await watched.session.end()
   }
@@ -99,7 +101,7 @@ struct ClusterMonitorTests {
     let members = try await RealEtcd.startCluster(of: 3)
     let watched = try Watched([members[0].clientURL])
     members[2].kill()
-    try await watched.isTold("* \(members[2].clientURL) is not responding: connection refused")
+    try await watched.isTold("* \(members[2].name) is down: connection refused")
     await watched.session.end()
   }
 
@@ -112,7 +114,7 @@ struct ClusterMonitorTests {
     try await watched.isTold("restart \(etcd.name) on ")
     etcd.kill()
     await watched.awaitFullPoll()
-    let notice = "* \(etcd.clientURL) is not responding"
+    let notice = "\(etcd.clientURL) is not responding"
     #expect(!watched.sink.errors.contains("\(notice): connection refused"))
     restart.cancel()
     _ = await restart.result

@@ -14,9 +14,9 @@ import Testing
     try terminal.wait(for: "\r\n")
     terminal.type("put b ")
     etcd.kill()
-    try terminal.wait(for: "* \(etcd.clientURL) is not responding: connection refused")
+    try terminal.wait(for: " at \(etcd.clientURL) is not responding: connection refused")
     try await etcd.restart()
-    try terminal.wait(for: "* \(etcd.clientURL) is responding again after ")
+    try terminal.wait(for: " at \(etcd.clientURL) is responding again after ")
     terminal.type("2\r")
     try terminal.wait(for: "OK")
   }
