@@ -67,6 +67,23 @@ extension LabEvent.Kind {
     case .done, .campaigns, .commits: nil
     }
   }
+
+  /// The state that the notice describes, which a later notice can supersede. Nil if it only reports what happened.
+  public var subject: String? {
+    switch self {
+    case .leads: "leader"
+    case .quorumLost: "quorum"
+    case .removed, .failed, .done, .campaigns, .commits: nil
+    }
+  }
+
+  public func isStillTrue(given quorum: LabQuorum) -> Bool {
+    switch self {
+    case .leads(let node, _): quorum.leader == node
+    case .quorumLost: !quorum.isReached
+    case .removed, .failed, .done, .campaigns, .commits: true
+    }
+  }
 }
 
 /// Converts between a fraction and a percentage such as `30%` or `30`.

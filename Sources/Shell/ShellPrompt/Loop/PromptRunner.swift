@@ -81,8 +81,12 @@ package struct PromptRunner {
     }
     await greet(session)
     let style = TerminalStyle(color: plainConsole.isColored)
-    session.observeLab { event in
-      if let notice = event.kind.notice { sink.announce(style.paint(notice, TerminalStyle.dim)) }
+    session.observeLab { [weak session] event in
+      if let notice = event.kind.notice {
+        sink.announce(style.paint(notice, TerminalStyle.dim), about: event.kind.subject) { [weak session] in
+          session?.node.lab.map { event.kind.isStillTrue(given: $0.quorum) } ?? false
+        }
+      }
       sink.promptChanged()
     }
     var monitor = ClusterMonitor(session: session) { sink.announce(console.fitted($0.escapingControls)) }

@@ -3,10 +3,16 @@ import Synchronization
 
 /// Writes to a terminal with a line editor: above the line that is being typed, or directly if there is none.
 package final class PromptSink: Console.Sink {
+  private struct Notice {
+    let line: String
+    let subject: String?
+    let isStillTrue: @Sendable () -> Bool
+  }
+
   private struct State {
     var isReading = false
     /// Notices that arrived while a command was running.
-    var held = ""
+    var held: [Notice] = []
   }
 
   private let editor: LineEditor
@@ -25,10 +31,14 @@ package final class PromptSink: Console.Sink {
   }
 
   /// Prints a notice above the line being typed. While a command runs, holds the notice back, so that it doesn't end up
-  /// among the results.
-  package func announce(_ line: String) {
+  /// among the results. A held notice is dropped if a later one has the same `subject`, or if it is no longer true.
+  package func announce(
+    _ line: String, about subject: String? = nil, while isStillTrue: @escaping @Sendable () -> Bool = { true }
+  ) {
     state.withLock { state in
-      if state.isReading { editor.print(line) } else { state.held += line + "\n" }
+      if state.isReading { return editor.print(line) }
+      if let subject { state.held.removeAll { $0.subject == subject } }
+      state.held.append(Notice(line: line, subject: subject, isStillTrue: isStillTrue))
     }
   }
 
@@ -54,10 +64,12 @@ package final class PromptSink: Console.Sink {
   }
 
   private func beginReading() {
+    // Check the notices outside the lock, because an embedded cluster holds its own lock while it announces an event.
+    let current = state.withLock { exchange(&$0.held, with: []) }.filter { $0.isStillTrue() }
     state.withLock { state in
       state.isReading = true
-      if !state.held.isEmpty { editor.print(state.held) }
-      state.held = ""
+      let lines = (current + exchange(&state.held, with: [])).map { $0.line + "\n" }
+      if !lines.isEmpty { editor.print(lines.joined()) }
     }
   }
 
