@@ -170,7 +170,12 @@ package struct Examiner: Sendable {
     return await finalizing(observation, .full)
   }
 
-  private var givenEndpoints: [String] { remote?.givenEndpoints ?? etcd.endpoints }
+  private var givenEndpoints: [String] {
+    if let remote { return remote.givenEndpoints }
+    // A removed node of an embedded cluster serves reads until it stops, so it would look like a second cluster.
+    let removed = lab?.members.filter { $0.condition == .removed }.map(\.name) ?? []
+    return etcd.endpoints.preferring { !removed.contains($0) }
+  }
 
   /// Identifies the cluster of the given endpoints, and probes its other members unless a probe can be reused.
   private func discoverCluster(
