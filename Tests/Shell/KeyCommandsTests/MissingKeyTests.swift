@@ -39,4 +39,31 @@ struct MissingKeyTests {
     #expect(try await message(of: "get zz", isTerminal: false) == " 100: Key not found (/zz) [5]")
     #expect(try await message(of: "rm zz") == " 100: Key not found (/zz) [5]")
   }
+
+  @Test(
+    "A listing or search of / that finds nothing points to the keys without a leading slash",
+    arguments: ["ls /", "ls -l /", "ls -r /", "tree /", "du /", "find x /", "grep x /", "keys /", "get --prefix /"])
+  func keysOutsideSlash(line: String) async throws {
+    let prompt = try await AnsweredPrompt()
+    #expect(try await !prompt.type(line).contains("leading slash"))
+    try await prompt.type("put one 1\nput .two 2")
+    let shown = try await prompt.type(line)
+    #expect(shown.contains("2 keys have no leading slash") && shown.contains("run: ls\n"), "\(shown)")
+    #expect(try await prompt.type("cd /\n" + line).contains(/run: cd\n *run: ls\n/))
+    #expect(try await !prompt.type(line + "app").contains("leading slash"))
+  }
+
+  @Test("The error for an empty / stays as it was")
+  func emptySlash() async throws {
+    let captured = CapturedSession(try EtcdNode.boot(), isTerminal: true)
+    let error = await #expect(throws: ShellError.self) { try await captured.run("put one 1\nls /") }
+    #expect(error?.message == "/ is empty" && error?.status == 4)
+  }
+
+  @Test("A key that is missing at an earlier revision is reported with that revision")
+  func earlierRevision() async throws {
+    let prompt = try await AnsweredPrompt(keys: ["/a", "/b"])
+    #expect(try await prompt.type("get /b@2").contains("cause:  revision 2 was read"))
+    #expect(try await !prompt.type("get /c").contains("revision"))
+  }
 }

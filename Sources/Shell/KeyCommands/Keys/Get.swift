@@ -65,7 +65,9 @@ extension Invocation {
     switch scope {
     case .range: hint("no keys found from \(first) up to, but not including, \(quoted(words[1].bytes))")
     case .fromKey: hint("no keys found at or after \(first)")
-    case .key, .prefix: hint("no keys found with the prefix \(first)")
+    case .key, .prefix:
+      hint("no keys found with the prefix \(first)")
+      await hintAtKeysOutside(request.key)
     }
     await hintAtWildcard(in: request.key)
   }

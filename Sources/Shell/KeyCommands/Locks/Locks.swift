@@ -59,7 +59,7 @@ extension Command {
       invocation.hint(
         "in this directory, a name without a leading slash means another lock; run `cd` to use it as listed")
     }
-    if records.rows.isEmpty { invocation.hintAtEmptyResult("no locks or elections found", under: argument) }
+    if records.rows.isEmpty { await invocation.hintAtEmptyResult("no locks or elections found", under: argument) }
   }
 }
 

@@ -56,7 +56,11 @@ extension Invocation {
       error.message = emptiness
       error.plainMessage = emptiness
     }
-    if let hint = await similarNameHint(for: key) {
+    if viewpoint.revision != 0 { error.cause = "revision \(viewpoint.revision) was read, and not the latest data" }
+    if let outside = await leadingSlashHint(outside: key) {
+      error.cause = outside.text
+      error.commands = outside.commands
+    } else if let hint = await similarNameHint(for: key) {
       error.message += "; \(hint.matchableText)"
       error.plainMessage? += "; \(hint.text)"
       error.remedy = hint.advice.remedy

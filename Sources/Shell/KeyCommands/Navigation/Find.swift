@@ -59,7 +59,7 @@ extension Command {
     }
     try await listing.end()
     if listing.isEmpty, directories.count == 0 {
-      invocation.hintAtEmptyResult("no names match \(Quoting.shown(text))", under: prefix)
+      await invocation.hintAtEmptyResult("no names match \(Quoting.shown(text))", under: prefix)
     }
     // Mention the matching directories to a person, and to a script only if no key was listed.
     let sampledNames = directories.first  // The first few.

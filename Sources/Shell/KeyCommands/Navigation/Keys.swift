@@ -35,9 +35,10 @@ extension Command {
     try await listing.end()
     guard listing.isEmpty else { return }
     if isPattern {
-      invocation.hintAtEmptyResult("no keys match \(Quoting.shown(Array(text)))")
+      invocation.hint("no keys match \(Quoting.shown(Array(text)))")
+      await invocation.hintAtKeysOutside(pattern.head)
     } else {
-      invocation.hintAtEmptyResult("no keys found", under: text)
+      await invocation.hintAtEmptyResult("no keys found", under: text)
     }
   }
 }

@@ -39,7 +39,7 @@ extension Command {
     try await listing.end()
     for error in missing.dropLast() { invocation.console.writeErrorLine(invocation.session.describe(error)) }
     if let error = missing.last { throw error }  // The caller prints the last error and uses its exit status.
-    if listing.isEmpty { invocation.hintAtEmptyResult("no keys found") }
+    if listing.isEmpty { invocation.hint("no keys found") }
   }
 
   private static func list(at index: Int, into listing: inout Listing, by invocation: Invocation) async throws {

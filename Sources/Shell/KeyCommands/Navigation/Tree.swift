@@ -45,7 +45,7 @@ extension Command {
         }
       }
     }
-    if isEmpty, directory.isEmpty { invocation.hintAtEmptyResult("no keys found") }
+    if isEmpty, directory.isEmpty { invocation.hint("no keys found") }
     // A name without keys below it may be a single key.
     if isEmpty, !directory.isEmpty { invocation.reportRow(key: try await invocation.requireKey(directory).key) }
   }

@@ -66,7 +66,7 @@ extension Command {
     // Without a key or --prune, keys that exist only in the cluster are not compared.
     let isOneSided = invocation.words.isEmpty && !invocation[KeyFileFlags.prunes]
     if !isDifferent {
-      invocation.hintAtEmptyResult(isOneSided ? "an import would change nothing" : "no differences found")
+      invocation.hint(isOneSided ? "an import would change nothing" : "no differences found")
     }
     if isDifferent, invocation[exitCodeFlag] {
       throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "there are differences")

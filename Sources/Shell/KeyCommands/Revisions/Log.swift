@@ -64,7 +64,7 @@ extension Command {
     if isHistoryEmpty, range.isSingleKey { throw await invocation.missingKey(range.key, in: extent) }
     if !hasEntriesToShow {
       let start = max(invocation[Revision.start], extent.compacted)
-      invocation.hintAtEmptyResult(
+      invocation.hint(
         "no changes found for \(invocation.words[0].shown)" + (start > 0 ? " since revision \(start)" : ""))
     }
   }

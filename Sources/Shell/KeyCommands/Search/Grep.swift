@@ -149,12 +149,12 @@ extension Invocation {
   fileprivate func explain(_ tally: GrepTally, of options: GrepOptions, isOutputEmpty: Bool) async throws {
     guard tally.hasKeys else {
       if isPattern(at: 1) { throw noMatch(for: words[1]) }
-      hintAtEmptyResult("there are no keys to search", under: prefix(at: 1))
+      await hintAtEmptyResult("there are no keys to search", under: prefix(at: 1))
       return await hintAtWildcard(in: directory(at: 1))
     }
     let hidden = tally.matchingOnlyAsStored
     if options.form != .nothing, hidden.count == 0 {
-      if isOutputEmpty { hintAtEmptyOutput(of: options) }
+      if isOutputEmpty { await hintAtEmptyOutput(of: options) }
       if !tally.hasMatch || options.search.isInverted { informOfOtherSyntax(in: options) }
     }
     if tally.encryptedCount > 0 { inform("could not search \(keyCount(tally.encryptedCount)) encrypted by Kubernetes") }
@@ -165,10 +165,11 @@ extension Invocation {
     }
   }
 
-  private func hintAtEmptyOutput(of options: GrepOptions) {
+  private func hintAtEmptyOutput(of options: GrepOptions) async {
     let patterns = options.patterns.map(\.shown).joined(separator: " or ")
     let mayHaveMatches = options.search.isInverted || options.form == .otherKeys || options.search.maxCount == 0
-    hintAtEmptyResult(mayHaveMatches ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
+    await hintAtEmptyResult(
+      mayHaveMatches ? "nothing was selected" : "no values match \(patterns)", under: directory(at: 1))
   }
 
   /// Gives hints for patterns in the syntax of other tools: basic grep's `a\|b`, and kubectl's label selector `a=b`.
