@@ -305,7 +305,7 @@ extension CommandSpelling {
     Self("jq|yq|sort|awk|cut|base64|xargs", advice: "pipe a command into the program, as in `get KEY | jq .`"),
     Self("\\x|\\pset|format|output", advice: "choose an output format with `:set output FORMAT`"),
     Self(
-      "docker|podman kill|rm|stop|start",
+      "docker|podman kill|rm|run|stop|start",
       advice:
         "for an embedded cluster, use `lab kill NODE` or `lab start NODE`; to run another program, put ! before it"),
     Self(

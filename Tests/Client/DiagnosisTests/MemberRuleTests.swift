@@ -22,7 +22,7 @@ struct MemberRuleTests {
       scene.diagnosis.text == """
         cluster is degraded
           c at c:2379 is not responding: connection refused
-            remedy: nothing listens there, so find the reason in the member's log, and start it \
+            remedy: find the reason in the member's log, and start it \
         with its existing data directory. Use `member replace c` only if that directory is lost or damaged
         """)
     #expect(scene.diagnosis.faultTolerance == 0)
@@ -334,5 +334,34 @@ struct MemberRuleTests {
       for name in ["b", "c"] { $0[name].header?.clusterID = 2 }
     }
     #expect(scene.advice.contains("snapshot of each cluster") && !scene.advice.contains("stop b"))
+  }
+
+  @Test("A refused connection is explained once, but the error of cluster-health keeps its wording")
+  func causeOnce() throws {
+    var scene = Scene().with { $0.stop("c") }
+    scene["c"].failure?.cause = "connection refused: no server is listening there"
+    let finding = try #require(scene.diagnosis.findings.first)
+    #expect(finding.text == "c at c:2379 is not responding: connection refused")
+    #expect(finding.message == "c at c:2379 does not answer: connection refused: no server is listening there")
+  }
+
+  @Test("A new member is told how to join, in case it was started as a new cluster")
+  func unstartedMember() {
+    var scene = Scene().with { $0.stop("c", isGiven: false) }
+    scene.members[2].name = ""
+    scene["c"].member = scene.members[2]
+    #expect(scene.advice.contains("--initial-cluster-state existing and an empty data directory"))
+  }
+
+  @Test("If only writes fail, the finding says so, and points to a snapshot and to recovery")
+  func onlyWritesFail() {
+    var scene = Scene()
+    for name in ["a", "b", "c"] { scene[name].write = .failure(.timeout) }
+    #expect(scene.diagnosis.verdict == .unhealthy)
+    #expect(scene.diagnosis.findings.map(\.text) == ["reads work, but no write completes in time"])
+    #expect(scene.diagnosis.findings.map(\.message) == ["no request completes in time"])
+    #expect(scene.advice.contains("`help recovery`") && scene.commands.first?.hasPrefix("snapshot save") == true)
+    scene["b"].read = .failure(.timeout)
+    #expect(scene.diagnosis.findings.map(\.text) == ["no request completes in time"] && scene.commands == ["health"])
   }
 }

@@ -29,7 +29,7 @@ extension Examiner {
   private func runDataChecks(_ observation: inout Observation, _ window: inout SamplingWindow) async {
     let voters = observation.serving
     guard let firstVoter = voters.first else {
-      window.omissions += [.hashes, .leases].map { Omission($0, "no member is serving reads") }
+      window.omissions += [.hashes, .leases].map { Omission($0, "no member is serving both reads and writes") }
       return
     }
     var failedChecks: [Omission] = []

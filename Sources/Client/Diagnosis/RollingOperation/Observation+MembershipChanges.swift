@@ -19,12 +19,15 @@ extension Observation {
   /// Describes a member's state, and the quorum after its removal; nil if the cluster has no such member.
   package func removalImpact(ofMember id: UInt64) -> String? {
     guard let member = members.first(where: { $0.id == id }) else { return nil }
-    let state = "\(member.title) \(state(of: member))"
+    let state = "\(knownName(of: member) ?? member.title) \(state(of: member))"
     if member.isLearner { return "\(state); it is a learner" }
     guard let others = voters(without: id) else { return "\(state); it is the only voting member" }
+    if let voters, voters.areTooFew { return "\(state); the removal will fail without quorum: \(voters.shortage)" }
     let text = "\(state); \(others.quorumAfterRemovalText)"
     if others.haveWorkingQuorum { return text }
-    if others.unknown > 0 { return "\(text), but only \(others.working) could be confirmed as healthy" }
+    if others.unknown > 0 || serving.isEmpty {
+      return "\(text), but only \(others.working) could be confirmed as healthy"
+    }
     return "\(text), but only \(others.working) would be available"
   }
 

@@ -90,7 +90,10 @@ private enum HandshakeFailure: CaseIterable {
     case .serverRejected:
       "check the CA file of that client or peer, and that the certificate lists the host in its endpoint"
     case .plainText:
-      "give that client or peer an https:// endpoint and the cluster's CA certificate. It may have been etch or etcdctl"
+      """
+      give that client or peer an https:// endpoint and the cluster's CA certificate, and its own certificate if the \
+      member requires one. It may have been etch or etcdctl
+      """
     case .other: "check the certificate and TLS settings of that client or peer"
     }
   }

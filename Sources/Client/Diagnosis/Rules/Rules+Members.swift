@@ -163,23 +163,32 @@ extension Rules {
   }
 
   private static func unstarted(_ probe: Probe, _ observation: Observation) -> Finding {
-    var remedy = "start the new member, because it already counts toward quorum"
-    if probe.isLearner {
+    let name = probe.member.flatMap(observation.knownName)
+    var remedy: String
+    var commands: [SuggestedCommand] = []
+    if observation.isLab {
+      remedy = name == nil ? "start the new member with `lab start NAME`" : "start the new member"
+      if let name { commands = ["lab start \(operands: [name.utf8])"] }
+    } else if probe.isLearner {
       let urls = probe.peerURLs.joined(separator: ",")
       remedy = """
-        resume with `member add NAME \(urls) --wait`, then start the new member with the printed settings; etch \
-        promotes the member once it has caught up
+        resume with `member add NAME \(urls) --wait`, then start the new member with the printed settings and an empty \
+        data directory; etch promotes the member once it has caught up
+        """
+    } else {
+      remedy = """
+        the new member already counts toward quorum, so start it with --initial-cluster-state existing and an empty \
+        data directory. If it has run with other settings, stop it and move its data aside first
         """
     }
     if !observation.serving.isEmpty {
       remedy += ". If the member was added by mistake, use `member remove \(probe.name)`"
     }
-    var title = probe.name
-    if let member = probe.member, let name = observation.knownName(of: member) { title = "\(name) (\(probe.name))" }
+    let title = name.map { "\($0) (\(probe.name))" } ?? probe.name
     return Finding(
       .memberUnstarted, .degraded, of: probe,
       "\(title) was added with the peer URL \(list(probe.peerURLs)), but has not started",
-      remedy: remedy)
+      remedy: remedy, run: commands)
   }
 
   private static func partitioned(_ probe: Probe, _ observation: Observation) -> Finding {

@@ -14,7 +14,7 @@ extension Rules {
     // A single member needs no peers, so the error that it reports already explains the outage.
     if causes.contains(where: { $0.code == .memberError && $0.severity == .unhealthy }) { return [] }
     let lacksLeader = blocked.contains(where: \.lacksLeader)
-    var text = lacksLeader ? "there is no leader, so nothing can be written" : "no request completes in time"
+    let text = lacksLeader ? "there is no leader, so nothing can be written" : "no request completes in time"
     var areAllVotersBlocked = false
     var mayOthersHaveQuorum = true
     if let voters = observation.voters {
@@ -22,8 +22,12 @@ extension Rules {
       areAllVotersBlocked = blocked.count >= voters.count
       mayOthersHaveQuorum = voters.unknown >= voters.quorum
     }
-    if !areAllVotersBlocked { text += " through \(proseList(blocked.map(\.name)))" }
-    var finding = Finding(.noLeader, .unhealthy, text, run: observation.labHealCommands)
+    let route = areAllVotersBlocked ? "" : " through \(proseList(blocked.map(\.name)))"
+    let doReadsWork = blocked.allSatisfy { $0.successfulRead?.revision != nil && $0.isWriteUnanswered }
+    var finding = Finding(
+      .noLeader, .unhealthy, text + route,
+      plainly: doReadsWork ? "reads work, but no write completes in time\(route)" : nil,
+      run: observation.labHealCommands)
     // At a prompt, the health is merely unknown if the voters that could not be checked may form a quorum.
     if observation.isAtPrompt, mayOthersHaveQuorum { finding.severity = .unknown }
     if blocked.contains(where: causes.explainDelays) { return [finding] }  // The cause's finding has the remedy.
@@ -40,6 +44,10 @@ extension Rules {
       finding.remedy = adviceForUnknownCause(at: blocked, observation)
     }
     finding.commands = observation.commandsForUnknownCause
+    if doReadsWork, !observation.isLab {
+      finding.remedy? += ". Save a snapshot while reads work. If writes don't recover, see `help recovery`"
+      finding.commands = ["snapshot save rescued.db"]
+    }
     return [finding]
   }
 
