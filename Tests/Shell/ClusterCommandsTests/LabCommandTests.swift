@@ -55,7 +55,7 @@ import Testing
   @Test(
     "Errors name the cause and the remedy",
     arguments: [
-      ("lab stop node-9", "10: no node \"node-9\"\n  remedy: did you mean node-1?"),
+      ("lab stop node-9", "10: no node \"node-9\"\n  remedy: the nodes are node-1, node-2, node-3"),
       ("lab stop x", "10: no node \"x\"\n  remedy: the nodes are node-1, node-2, node-3"),
       ("lab stop node-1 x", "17: no node \"x\"\n  remedy: the nodes are node-1, node-2, node-3"),
       ("lab partition node-1,node-1", "15: node-1 is named twice"),

@@ -66,4 +66,26 @@ import Testing
     try run("connect all", expecting: "connected to the whole cluster")
     try run("get /color", expecting: "blue\r\n")
   }
+
+  @Test("A node that was just removed is no second cluster")
+  func removedNode() async throws {
+    let terminal = try PseudoTerminal.plainPrompt(["--nodes", "3"])
+    try terminal.wait(for: " 3/3>")
+    try terminal.run("move-leader node-1")
+    var shown = ""
+    // etcd refuses a removal until the members have been connected for five seconds.
+    try await eventually(every: .milliseconds(250)) {
+      shown = try terminal.run("member remove node-3 --yes && status")
+      return shown.contains("removed from cluster")
+    }
+    #expect(shown.contains("cluster is healthy"), "\(shown)")
+  }
+
+  @Test("A refused learner names the learner that is in the way")
+  func secondLearner() throws {
+    let terminal = try PseudoTerminal.plainPrompt(["--nodes", "1"])
+    try terminal.wait(for: " 1/1>")
+    try terminal.run("member add first http://first:2380 --learner")
+    #expect(try terminal.run("member add second http://second:2380 --learner").contains("has the learner first"))
+  }
 }

@@ -100,4 +100,30 @@ struct MemberAddPromptTests {
     terminal.type("exit\r")
     try terminal.wait(for: "its 2 keys will be lost")
   }
+
+  @Test("names the next step, and leaves out a notice that has become untrue")
+  func nextSteps() throws {
+    let terminal = try openPrompt()
+    try terminal.run("\(Self.add) --yes")
+    #expect(try terminal.run("status").contains("run: lab start node-b"))
+    #expect(try terminal.run("docker run -d quay.io/coreos/etcd").contains("lab start NODE"))
+    #expect(try terminal.run("lab kill node-a").contains("the nodes are default, node-b"))
+    terminal.type("member remove node-b\r")
+    let question = try terminal.wait(for: "[y/N]")
+    #expect(question.contains("node-b has not been started") && question.contains("1 of 2 members is up"))
+    terminal.type("n\r")
+    try terminal.run("lab start node-b")
+    try terminal.waitForScreen { $0.lines[$0.cursorRow].hasSuffix(" 2/2>") }
+    let pasted = try terminal.run("lab kill node-b && lab start node-b && put a 1")
+    #expect(pasted.contains("OK") && !pasted.contains("lost quorum"))
+  }
+
+  @Test("suggests a cluster that keeps the keys, if the node can't grow")
+  func adviceKeepsKeys() throws {
+    let script = try folder.write(Self.add + "\n", to: "grow.etch")
+    #expect(try openPrompt().run("source \(script)").contains("type `member add` at the prompt"))
+    let directory = folder.file("data")
+    let advice = try openPrompt(["--data-dir", directory]).run("\(Self.add) --yes")
+    #expect(advice.contains("--nodes 1 --from-snapshot \(directory) --data-dir \(directory)-cluster"))
+  }
 }

@@ -239,8 +239,9 @@ private struct LabControl {
       if name == "all" || Int(name) != nil {
         failure.remedy = "specify the nodes by name: \(names.joined(separator: ", "))"
         failure.commands = []
-      } else if let meant = NearMiss.best(for: name, among: try namesToStart()) {
-        failure.remedy = "did you mean \(meant)? For a new node, use `member add` first"
+      } else if NearMiss.best(for: name, among: try namesToStart()) != nil {
+        let choices = try namesToStart().joined(separator: " or ")
+        failure.remedy = "did you mean \(choices)? For a new node, use `member add` first"
         failure.commands = []
       }
       throw failure
@@ -314,8 +315,7 @@ private struct LabControl {
     throw ShellError(
       "no node \"\(Quoting.shown(Array(name.utf8)))\"",
       plainly: "there is no node named \"\(Quoting.shown(Array(name.utf8)))\"",
-      remedy: NearMiss.best(for: name, among: names).map { "did you mean \($0)?" }
-        ?? "the nodes are \(names.joined(separator: ", "))", at: word)
+      remedy: "the nodes are \(names.joined(separator: ", "))", at: word)
   }
 
   /// Returns the leader's name. If an election is in progress, waits for its result.

@@ -33,7 +33,13 @@ extension Command {
           $0.physical = invocation[isPhysical]
         })
     } catch {
-      // Both paths wrap the error in a `ShellError`. To a bare `EtcdError`, the shell would add advice meant for reads.
+      // All paths wrap the error in a `ShellError`. To a bare `EtcdError`, the shell would add advice meant for reads.
+      if error.is(.compacted) {
+        throw ShellError(
+          error.explained(
+            cause: "the history before revision \(revision) is already gone",
+            remedy: "to discard more history, use a later revision"))
+      }
       guard error.is(.futureRevision), let current = try? await invocation.etcd.currentRevision() else {
         throw ShellError(error)
       }

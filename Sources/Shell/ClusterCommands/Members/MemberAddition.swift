@@ -37,11 +37,11 @@ struct MemberAddition {
     } else if !urlWarnings.isEmpty {
       try await invocation.confirm("Add the member anyway?")
     }
-    let response = try await addWhenHealthy(
-      .with {
-        $0.peerUrls = urls
-        $0.isLearner = options.isLearner
-      })
+    let request = MemberAddRequest.with {
+      $0.peerUrls = urls
+      $0.isLearner = options.isLearner
+    }
+    let response = try await addWhenHealthy(request, to: members)
     session.node.lab?.name(response.member.id, name)
     session.recordAddedMember(response.member.id, name)
     try await invocation.show(.memberAdd(response)) { try await showSettings(of: name, at: urls, response) }
@@ -89,7 +89,7 @@ struct MemberAddition {
 
   /// Adds a member. Retries while etcd refuses because another member was just added, so that scripts don't need to
   /// sleep. There are no retries when etch is invoked as `etcdctl`.
-  private func addWhenHealthy(_ request: MemberAddRequest) async throws -> MemberAddResponse {
+  private func addWhenHealthy(_ request: MemberAddRequest, to members: [Member]) async throws -> MemberAddResponse {
     var deadline: ContinuousClock.Instant?
     var announcedReasons: Set<String> = []
     while true {
@@ -101,6 +101,8 @@ struct MemberAddition {
           try await session.growIntoCluster()
           continue
         }
+        if error.code == .unimplemented, session.node.isEmbedded { throw explained(forStandaloneNode: error) }
+        if error.is(.tooManyLearners) { throw error.naming(learnersAmong: members, in: session) }
         guard let reason = reasonToWait(after: error) else { throw error }
         // Each reason extends the wait once, so that alternating reasons can't make it endless.
         if !announcedReasons.contains(reason) {
@@ -112,6 +114,23 @@ struct MemberAddition {
       }
       try await Task.sleep(for: .milliseconds(250))
     }
+  }
+
+  /// Replaces the node's own advice, which is to start an empty cluster, if there is a way to keep the keys.
+  private func explained(forStandaloneNode error: EtcdError) -> EtcdError {
+    let node = session.node
+    if node.growIntoCluster != nil {
+      return error.explained(
+        remedy: "type `member add` at the prompt, or run the script with `etch --nodes 1 -f FILE`")
+    }
+    if let path = node.dataDirectory?.path {
+      let copy = (path.hasSuffix("/") ? String(path.dropLast()) : path) + "-cluster"
+      return error.explained(
+        remedy: "exit, and copy the keys into an embedded cluster",
+        run: [.system("\(session.executablePath) --nodes 1 --from-snapshot \(path) --data-dir \(copy)")])
+    }
+    guard node.kind == .temporaryCopy || !node.urls.isEmpty else { return error }
+    return error.explained(remedy: "exit, and run the same etch command with `--nodes 1`")
   }
 
   private func withCause(_ error: EtcdError) async -> EtcdError {
@@ -156,5 +175,16 @@ struct MemberAddition {
 extension Invocation {
   func warn(of warnings: [PeerURLWarning]) throws(ShellError) {
     for warning in warnings { try session.warn(Warning(warning.text, run: warning.command.map { [$0] } ?? [])) }
+  }
+}
+
+extension EtcdError {
+  /// Adds the names of the existing learners to the refusal of another learner.
+  func naming(learnersAmong members: [Member], in session: Session) -> EtcdError {
+    let names = members.filter(\.isLearner).map { session.name(of: $0) ?? $0.title }
+    if names.isEmpty { return self }
+    let cause =
+      "the cluster already has the \(names.count == 1 ? "learner" : "learners") \(names.joined(separator: ", "))"
+    return explained(cause: cause, remedy: remedy ?? "promote or remove a learner first")
   }
 }

@@ -161,8 +161,11 @@ extension CommandTable.Parsed {
         word.origin == .hereDocument && index >= command.parameters.count - 1 && command.maximumWords == .max
       if isTrailingDocument { return word }
       var word = word
-      let kind = command.parameter(at: index).kind
-      let isRevision = kind == .revision && TypedRevision(word.bytes, withTimes: isAtPrompt) != nil
+      let parameter = command.parameter(at: index)
+      let kind = parameter.kind
+      // Some revision parameters also take a key, as in `diff A B`. A literal one does not.
+      let isRevision =
+        kind == .revision && (parameter.use == .literal || TypedRevision(word.bytes, withTimes: isAtPrompt) != nil)
       guard [.key, .pastKey, .revision, .directory].contains(kind), !isRevision else { return word }
       // Split off the revision first, so that the `..` in `..@3` is resolved.
       let mayHaveRevision = kind == .pastKey || kind == .revision || (isAtPrompt && command.resolver.hasFlagsToResolve)

@@ -6,6 +6,7 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import Vocabulary
 
 /// Runs a statement typed at the prompt, which also accepts other tools' commands and pasted etcdctl lines.
 struct PromptInterpreter: Sendable {
@@ -72,6 +73,7 @@ struct PromptInterpreter: Sendable {
       command.line = session.translator.translate(command: typed.original.replacingCommand(with: words)).line
     }
     try refuseMisplacedCommands(in: command)
+    try refuseMissingKey(in: command)
     let mayBeFromRunbook = command.pasted != nil || !command.isChanged  // A pasted or untranslated line.
     if mayBeFromRunbook { try await runbook.check(command.line, of: command.kind) }
     switch command.meaning {
@@ -168,6 +170,18 @@ struct PromptInterpreter: Sendable {
     for text in layers.compactMap({ $0.redirection?.systemText }) {
       if let misplaced = MisplacedCommand(in: text, session.table, session.settings) { throw misplaced.error }
     }
+  }
+
+  /// Explains a word such as `cat`, which would be reported as an unknown command although `cat KEY` works.
+  private func refuseMissingKey(in command: Translation) throws(ShellError) {
+    let words = command.typed.commandWords
+    guard words.count == 1, !command.isChanged, case .failure(var error) = command.line.command,
+      !session.table.beginsCommand(words[0].text), session.settings.aliases[words[0].text] == nil,
+      let spelling = CommandSpelling.first(matching: words + [Word("KEY")]), spelling.usage?.contains("KEY") == true
+    else { return }
+    error.plainMessage = "\(words[0].shown) needs a key"
+    error.remedy = spelling.remedy
+    throw error
   }
 
   /// Prints the etch command that is about to run on the cluster, because some translations are approximate.

@@ -301,9 +301,7 @@ struct MemberReplacement {
           }
           return "etcd rejects membership changes until all members have been connected for five seconds"
         }
-        if error.is(.tooManyLearners) {
-          throw error.explained(remedy: "promote or remove \(cluster.members.filter(\.isLearner).titles) first")
-        }
+        if error.is(.tooManyLearners) { throw error.naming(learnersAmong: cluster.members, in: invocation.session) }
         guard error.isTransient || error.is(.memberNotFound, .peerURLExists) else { throw error }
         return error.message
       }
