@@ -437,4 +437,29 @@ struct PromptLoopTests {
     terminal.type("\u{4}")
     #expect(try terminal.waitForExit() == 0)
   }
+
+  @Test(
+    "An error names what was typed, and its remedy fits the command",
+    arguments: [
+      ("cd /app && at yesterday", #"bad revision "yesterday""#), ("cat", "cat needs a key"),
+      ("put a 1 && compaction 2 -y && compaction 2 -y", "to discard more history"),
+    ])
+  func fittingErrors(line: String, expected: String) throws {
+    let terminal = try PseudoTerminal.plainPrompt()
+    try terminal.wait(for: "etch:memory")
+    #expect(try terminal.run(line).contains(expected))
+  }
+
+  @Test("A line with --yes is not suggested, but Up finds it")
+  func noSuggestedYes() throws {
+    let terminal = try PseudoTerminal.prompt()
+    func line(_ screen: Screen) -> String { screen.lines[screen.cursorRow] }
+    try terminal.wait(for: "etch:memory")
+    try terminal.run("del -r /old")
+    try terminal.run("del -r /app -y")
+    terminal.type("del -r")
+    try terminal.waitForScreen { line($0) == "etch:memory> del -r /old" }
+    terminal.type("\u{1b}[A")
+    try terminal.waitForScreen { line($0) == "etch:memory> del -r /app -y" }
+  }
 }

@@ -100,8 +100,7 @@ struct PromptInterpreter: Sendable {
     } catch let error as ShellError where error.missingSlashOffset != nil {  // Inserting a slash would fix it.
       guard let corrected = command.typed.corrected(for: error) else { throw error }
       // Don't offer a correction that skips confirmation. `--yes` was removed, but may remain in an alias or in `-ry`.
-      let layers = session.translator.translate(command: corrected).layers
-      if layers.contains(where: { $0.flags[Confirmation.yes] }) { throw error }
+      if session.translator.translate(command: corrected).skipsConfirmation { throw error }
       throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])
     } catch let error as ShellError where error.status == ExitStatus.conditionFailed {  // As for a missing key.
       guard let listing = await resourceListing(for: command.typed) else { throw error }

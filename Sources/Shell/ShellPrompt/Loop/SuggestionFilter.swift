@@ -1,7 +1,9 @@
+import ShellCore
 import ShellLanguage
 import Synchronization
 
-/// Decides which lines of the history are suggested to a user: none with a mistake, and none that has just failed.
+/// Decides which lines of the history are suggested to a user: none with a mistake, none that has just failed, and none
+/// with `--yes`, which may have been meant for another cluster.
 final class SuggestionFilter: Sendable {
   private let failed = Mutex<Set<String>>([])
 
@@ -13,11 +15,13 @@ final class SuggestionFilter: Sendable {
 
   func allows(_ line: String, _ translator: Translator) -> Bool {
     if failed.withLock({ $0.contains(line) }) { return false }
-    // Check only the first statement, because further lines may be its input.
+    // Check only the first statement for mistakes, because further lines may be its input.
     let rule = translator.table.systemLineRule(translator.settings)
     guard let statement = try? Tokenizer.firstStatement(in: line, rule: rule) else { return false }
     // Allow commands that parse (have `layers`) or can be corrected, and any line that a variable may make valid.
     let isRecognized = translator.translate(statement).allSatisfy { !$0.layers.isEmpty || translator.understands($0) }
-    return isRecognized || statement.words.contains { !$0.variableParts.isEmpty }
+    guard isRecognized || statement.words.contains(where: { !$0.variableParts.isEmpty }) else { return false }
+    let statements = (try? Tokenizer.statements(in: line, rule: rule)) ?? [statement]
+    return !statements.flatMap(translator.translate).contains { $0.skipsConfirmation }
   }
 }

@@ -1,4 +1,5 @@
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 /// A command as it was typed at the prompt, and what it stands for.
@@ -31,6 +32,14 @@ struct Translation {
   /// The parsed command and those nested in it, as in `time get K`. Empty if the line does not parse.
   var layers: [CommandTable.Parsed] { (try? line.command.get().layers) ?? [] }
   var needsApproval: Bool { isChanged && !isCertain && makesChanges }
+
+  /// True if the command sets `--yes`. If it doesn't parse, perhaps only until a variable is set, its words decide.
+  var skipsConfirmation: Bool {
+    guard layers.isEmpty else { return layers.contains { $0.flags[Confirmation.yes] } }
+    return statement.commandWords.contains {
+      $0.looksLikeFlag && $0.text.wholeMatch(of: /--yes(=.*)?|-[^-w]*y.*/) != nil
+    }
+  }
 
   /// True if the command may change the cluster, a file or the session's connection.
   var makesChanges: Bool {
