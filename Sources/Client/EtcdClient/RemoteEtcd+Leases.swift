@@ -36,8 +36,9 @@ extension RemoteEtcd: LeaseRenewalSource {
         return response
       }.result
     } catch {
-      // Switch endpoints after any error, whatever its code: a leader whose disk hangs responds with `unknown`.
-      if let lastUsed, !Task.isCancelled { connector.leave(lastUsed) }
+      // Switch endpoints whatever the error's code, because a leader whose disk hangs responds with `unknown`. Only a
+      // denial says nothing about the member.
+      if let lastUsed, !Task.isCancelled, !error.is(.permissionDenied, .userEmpty) { connector.leave(lastUsed) }
       throw error
     }
   }

@@ -12,7 +12,7 @@ import Testing
 @Suite(.timeLimit(.minutes(3))) struct RenewalStreamTests {
   /// Answers a renewal with the number of its stream as the TTL.
   private final class Server: CallRouter, HTTPRouter {
-    enum Fault { case silence, expiredToken, endOfStream }
+    enum Fault { case silence, expiredToken, endOfStream, denial }
 
     let memberID: UInt64
     let nextFault = Mutex<Fault?>(nil)
@@ -55,6 +55,7 @@ import Testing
       case .silence: break
       case .expiredToken: call.finish(GRPCStatus(.unauthenticated, EtcdError.invalidAuthToken.message))
       case .endOfStream: call.finish()
+      case .denial: call.finish(GRPCStatus(.permissionDenied, EtcdError.permissionDenied.message))
       case nil:
         var response = LeaseKeepAliveResponse()
         response.id = try! LeaseKeepAliveRequest(serializedBytes: Array(buffer: message)).id
@@ -156,6 +157,18 @@ import Testing
         _ = try await streamOfRenewal(on: etcd)
         try await eventually { server.areAllHalfClosed }
         for number: Int64 in [2, 3] { #expect(try await streamOfRenewal(on: etcd) == number) }
+      }
+    }
+  }
+
+  @Test("A denied renewal is no reason to leave the member")
+  func denial() async throws {
+    try await withServer { _, first, firstListener in
+      try await withServer { _, second, secondListener in
+        let etcd = try RemoteEtcd("127.0.0.1:\(firstListener.port!)", "127.0.0.1:\(secondListener.port!)")
+        for server in [first, second] { server.nextFault.withLock { $0 = .denial } }
+        let error = await failure { () async throws(EtcdError) in try await streamOfRenewal(on: etcd) }
+        #expect(error?.code == .permissionDenied && etcd.connector.live != nil)
       }
     }
   }
