@@ -17,4 +17,14 @@ struct ConnectTests {
       try terminal.wait(for: answer, seconds: 60)
     }
   }
+
+  @Test("Ctrl-C ends the password question of a single command at once")
+  func interruptedPassword() async throws {
+    let etcd = try await RealEtcd.start(.etch)
+    let terminal = try PseudoTerminal.run(
+      Program.etch, arguments: ["--endpoints", etcd.clientURL, "user", "add", "bob"])
+    try terminal.wait(for: "Password of bob: ")
+    terminal.type("half\u{3}")
+    #expect(try terminal.waitForExit() != 0 && !terminal.output.contains("empty password"))
+  }
 }

@@ -7,7 +7,7 @@ package enum Secret {
   /// input has ended, asks the user.
   package static func read(_ prompt: String) throws(ShellError) -> String? {
     if isatty(STDIN_FILENO) == 0, let line = try nextLine(of: STDIN_FILENO) { return line }
-    return ask(prompt)
+    return try ask(prompt)
   }
 
   /// Reads a line byte by byte, because what follows it is for the command, or for the next program.
@@ -32,7 +32,7 @@ package enum Secret {
   }
 
   /// Asks at the terminal, and doesn't show what is typed. Returns nil if there is no terminal.
-  package static func ask(_ prompt: String) -> String? {
+  package static func ask(_ prompt: String) throws(ShellError) -> String? {
     let terminal = open("/dev/tty", O_RDWR | O_CLOEXEC)
     guard terminal >= 0 else { return nil }
     defer { close(terminal) }
@@ -41,8 +41,10 @@ package enum Secret {
     var noEchoMode = originalMode
     // Read Ctrl-C as a key, because the terminal has to be restored before the process ends.
     noEchoMode.c_lflag &= ~tcflag_t(ECHO | ISIG)
-    FileSink.write(Array(prompt.utf8), to: terminal)
+    // Let it end the line too, or the terminal would hold it back until Enter.
+    withUnsafeMutableBytes(of: &noEchoMode.c_cc) { $0[Int(VEOL)] = originalMode.controlC }
     tcsetattr(terminal, TCSAFLUSH, &noEchoMode)
+    FileSink.write(Array(prompt.utf8), to: terminal)
     defer {
       tcsetattr(terminal, TCSAFLUSH, &originalMode)
       FileSink.write([UInt8(ascii: "\n")], to: terminal)
@@ -52,8 +54,8 @@ package enum Secret {
     while readByte(terminal, &byte), byte != UInt8(ascii: "\n") {
       if byte == originalMode.controlC {
         tcsetattr(terminal, TCSAFLUSH, &originalMode)
-        raise(SIGINT)
-        return nil
+        kill(getpid(), SIGINT)  // `raise` would signal only this thread, which may block signals.
+        throw ShellError("interrupted", status: ExitStatus.interrupted)
       }
       bytes.append(byte)
     }
