@@ -19,12 +19,13 @@ struct PastValues: Sendable, Equatable {
   private(set) var difference: [LineDifference.Line]?
   /// The value's changed fields, as `log` lists them. They precede the diff, which may start with metadata.
   private(set) var summary: [String] = []
-  /// The selected row and the number of values when `compare` last ran, so that it can skip repeated work.
+  /// The selected row and the progress of reading when `compare` last ran, so that it can skip repeated work.
   private var compared: Compared?
 
   private struct Compared: Sendable, Equatable {
     var row: Int
     var count: Int
+    var isComplete: Bool
   }
 
   init(of kv: KeyValue) {
@@ -43,10 +44,10 @@ struct PastValues: Sendable, Equatable {
 
   mutating func endAtCompaction() { end = "older revisions were compacted" }
 
-  /// Updates `difference` and `summary` if the selection has moved or more values have arrived.
+  /// Updates `difference` and `summary` if the selection has moved or reading has progressed.
   mutating func compare(decodes: Bool) {
     let row = cursor.row
-    let current = Compared(row: row, count: values.count)
+    let current = Compared(row: row, count: values.count, isComplete: end != nil)
     if compared == current { return }
     compared = current
     summary = []

@@ -164,6 +164,7 @@ struct BrowserTests {
     _ = try await etcd.compact(.with { $0.revision = 4 })
     await screen.type("qh")
     #expect(screen.text.contains("older revisions were compacted"))
+    #expect(screen.lines.contains { $0.hasSuffix("│ +three") })
   }
 
   @Test("The history of a structured value begins with the fields that changed")
