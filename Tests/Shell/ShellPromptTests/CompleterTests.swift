@@ -62,11 +62,13 @@ struct CompleterTests {
     #expect(found == expected)
   }
 
-  @Test("A single dash offers the short flags after the long ones")
+  @Test("The menu shows each short flag beside its long flag")
   func shortFlags() async {
     let long = await Tab.insertions("ls --")
     #expect(long.contains("--long") && long.allSatisfy { $0.hasPrefix("--") })
-    #expect(await Tab.insertions("ls -") == long + ["-r", "-l", "-w"])
+    #expect(await Tab.insertions("ls -") == long)
+    let labels = await Tab.complete("ls -").candidates.map(\.display)
+    #expect(labels.contains("--recursive, -r") && labels.contains("--help"))
     #expect(await Tab.insertions("ls -l").isEmpty)
     for command in CommandTable.standard.commands {
       let found = await Tab.insertions("\(command.name) -")
@@ -187,6 +189,7 @@ struct CompleterTests {
     for (line, expected) in [
       ("diff a@", ["a@3", "a@2"]), ("revert a@", ["a@3", "a@2"]), ("diff a ", ["3", "2", "now"]), ("at ", ["now"]),
       ("diff a@2 a@", ["a@3", "a@2"]), ("diff b@", ["b@c"]), ("diff b@c@", ["b@c@4"]),
+      ("get a@", ["a@3", "a@2"]), ("get b@", ["b@c"]), ("get b@c@", ["b@c@4"]), ("put a@", []),
     ] {
       #expect(await completer.complete(line, cursor: line.utf8.count).candidates.map(\.insertion) == expected)
     }

@@ -33,6 +33,8 @@ extension Completer {
       var rule: Rule
       /// The key or file that the word names, from which its label is taken.
       var path: [UInt8]?
+      /// The menu's label, if that is more than the inserted text.
+      var label: String?
       var preview: Candidate.Preview?
       /// Already quoted text that is inserted instead of `bytes`. Set if the word contains a pattern or a revision.
       var source: String?
@@ -106,7 +108,7 @@ extension Completer {
       let shared = Completer.commonPrefix(of: words.compactMap { $0.path?.dropLast() })  // Ignores a final slash.
       let start = shared.lastIndex(of: DirectoryPath.separator).map { $0 + 1 } ?? 0
       return words.map { word in
-        guard let path = word.path else { return word.insertion }
+        guard let path = word.path else { return word.label ?? word.insertion }
         return Quoting.name(path[start...])
       }
     }

@@ -1,5 +1,7 @@
 import Essentials
+import EtcdAPI
 import Keyspace
+import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellOutput
@@ -10,7 +12,7 @@ extension Completer {
     let typed = line.typed
     let now = Matches.Word("now", "the newest revision")
     guard let key else { return Matches(words: [now]) }
-    guard typed.isEmpty || TypedRevision(typed) != nil else { return await pastKeys(in: line) }
+    guard typed.isEmpty || TypedRevision(typed) != nil else { return await keysOrRevisions(.pastKeys, in: line) }
     var found = await search("changes \(key.bytes)") { [self] query in
       try await listChanges(of: key.bytes, for: query)
     }
@@ -19,20 +21,32 @@ extension Completer {
   }
 
   /// Suggests keys, and after an `@` the revisions at which the key changed.
-  func pastKeys(in line: TypedLine) async -> Matches {
+  func keysOrRevisions(_ kind: NameKind, in line: TypedLine) async -> Matches {
     let typed = line.typed
     // Complete a key's name if its last segment has no `@`, or if the name continues after the cursor.
     guard line.rest.isEmpty, let sign = typed.lastIndex(of: UInt8(ascii: "@")),
       !typed[sign...].contains(DirectoryPath.separator)
-    else { return await names(.pastKeys, in: line) }
-    return await search("past \(typed)") { [self] query in
+    else { return await names(kind, in: line) }
+    return await search("past \(kind) \(typed)") { [self] query in
+      // Where a revision is the exception, names such as `ann@example.com` come first, and need no scan of the history.
+      if kind == .keys, await isStartOfKey(typed) { return try await listKeys(typed, in: line, for: query) }
       // Errors are ignored: the `@` may be part of a key's name, and the text before it a key that is not readable.
       try? await listChanges(of: Array(typed[..<sign]), includingKey: true, for: query)
       if !query.found.words.contains(where: { $0.bytes.starts(with: typed) }) {
         query.update { $0 = Matches() }
-        try await listKeys(typed, .pastKeys, for: query)
+        try await listKeys(typed, kind, in: line, for: query)
       }
     }
+  }
+
+  /// False only if it is known that no key begins with this text.
+  private func isStartOfKey(_ typed: [UInt8]) async -> Bool {
+    let viewpoint = session.viewpoint
+    let request = RangeRequest(KeyRange(prefix: Data(viewpoint.key(typed))), at: viewpoint.revision) {
+      $0.countOnly = true
+      $0.serializable = !hasQuorum
+    }
+    return (try? await session.permittedEtcd.range(request).count) != 0
   }
 
   /// Lists the newest changes of a key first, each with the value that was written.
@@ -75,4 +89,8 @@ extension Completer {
     let words = change.lines(after: "").flatMap { $0.split(separator: " ") }
     return words.joined(separator: " ")  // One line without indentation, to fit a menu row.
   }
+}
+
+extension Command {
+  var acceptsKeyAtRevision: Bool { flags.contains { $0.role == .revision } }
 }

@@ -201,8 +201,9 @@ final class Completer: Sendable {
 
   private func find(_ parameter: Parameter, _ command: Command, _ words: [Word], _ line: TypedLine) async -> Matches {
     switch parameter.kind {
+    case .key where command.acceptsKeyAtRevision: return await keysOrRevisions(.keys, in: line)
     case .key: return await names(parameter.subject == .lock ? .locks : .keys, in: line)
-    case .pastKey: return await pastKeys(in: line)
+    case .pastKey: return await keysOrRevisions(.pastKeys, in: line)
     case .revision: return await revisions(in: line, of: words.first)
     // The commands that list a directory also accept a single key.
     case .directory: return await names(parameter.use == .reads ? .keys : .directories, in: line)
@@ -258,17 +259,15 @@ final class Completer: Sendable {
     guard "--".utf8.starts(with: typed.prefix(2)) else { return Matches() }
     let all = command.flags + GlobalFlags.everywhere
     let flags = NameMatcher.best(of: all, for: typed.dropFirst(2)) { Array($0.name.utf8) }
-    let long = flags.map { Matches.Word("--\($0.name)", $0.summary, rule: .alreadyMatched) }
-    // For a lone `-`, add the shorthands. They come last, so that a second Tab doesn't select `-y`.
-    return Matches(words: typed.count == 1 ? long + shorthands(of: all) : long)
-  }
-
-  /// Leaves out -h, which for commands such as `ls` and `grep` has its Unix meaning at the prompt.
-  private func shorthands(of flags: [Flag]) -> [Matches.Word] {
-    flags.compactMap { flag in
-      guard let letter = flag.shorthand, flag.name != GlobalFlags.help.flag.name else { return nil }
-      return Matches.Word("-\(letter)", flag.summary, rule: .alreadyMatched)
-    }
+    return Matches(
+      words: flags.map { flag in
+        var word = Matches.Word("--\(flag.name)", flag.summary, rule: .alreadyMatched)
+        // Leave out -h, which for commands such as `ls` and `grep` has its Unix meaning at the prompt.
+        if let letter = flag.shorthand, flag.name != GlobalFlags.help.flag.name {
+          word.label = "--\(flag.name), -\(letter)"
+        }
+        return word
+      })
   }
 
   private func commandNames(after words: [Word]) -> Matches {
