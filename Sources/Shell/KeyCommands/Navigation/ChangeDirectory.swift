@@ -35,10 +35,13 @@ extension Command {
 
   package static let printDirectory = Command(
     "pwd", group: .navigation, summary: "Prints the current directory",
-    details: "Prints an empty line at the top level, where keys are used exactly as typed.", examples: ["pwd"],
+    details: "At the top level, where keys are used exactly as typed, a script gets an empty line.", examples: ["pwd"],
     place: .session
   ) { invocation in
     let directory = Data(invocation.viewpoint.directory)
-    invocation.report(["key": .key(directory)]) { invocation.console.writeLine(invocation.shownKey(directory)) }
+    invocation.report(["key": .key(directory)]) {
+      if directory.isEmpty, invocation.personReadsResults { return invocation.console.writeLine("(top level)") }
+      invocation.console.writeLine(invocation.shownKey(directory))
+    }
   }
 }
