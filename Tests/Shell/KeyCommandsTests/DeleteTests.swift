@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import EtcdShell
@@ -45,5 +46,19 @@ struct DeleteTests {
   @Test("Under the name etcdctl, a terminal gets etcdctl's output")
   func etcdctl() async throws {
     #expect(try await feedback(on: "del /app/a\nget --prefix /none/", program: .etcdctl) == "1\n")
+  }
+
+  @Test("A hint that teaches a command is dim, and appears once in a session")
+  func lessons() throws {
+    let terminal = try PseudoTerminal.prompt()
+    try terminal.wait(for: "etch:memory")
+    try terminal.run("watch /other &")
+    for (line, lesson) in [("put /a 1 && del /a", "use `undo`"), ("watches", "to stop a job")] {
+      #expect(try terminal.run(line).contains("\u{1b}[2m\(lesson)"))
+      #expect(try !terminal.run(line).contains(lesson))
+    }
+    // A note about the result is repeated.
+    try terminal.run("put /dir/a 1")
+    for _ in 0..<2 { #expect(try terminal.run("del /dir").contains("is a directory")) }
   }
 }

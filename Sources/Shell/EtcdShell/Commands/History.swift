@@ -34,7 +34,9 @@ extension Command {
     } catch {
       throw ShellError("cannot read the history: \(error.message)", status: ExitStatus.io)
     }
-    if invocation.words.isEmpty, entries.count > count { invocation.hint("use `history COUNT` to see older commands") }
+    if invocation.words.isEmpty, entries.count > count {
+      invocation.teach("history", saying: "use `history COUNT` to see older commands")
+    }
     for (index, entry) in entries.enumerated().suffix(count) {
       let lines = entry.split(separator: "\n", omittingEmptySubsequences: false)
       invocation.reportRow(

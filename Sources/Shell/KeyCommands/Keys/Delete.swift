@@ -75,7 +75,7 @@ extension Invocation {
     guard session.mode == .prompt, await canRead(range) else { return }
     let keys = response.deleted == 1 ? "the key" : "the keys"
     if await etcd.isFull { return hint("`undo` cannot restore \(keys) while the database is full") }
-    hint("use `undo` to restore \(keys)")
+    teach("undo", saying: "use `undo` to restore \(keys)")
   }
 
   /// Suggests a pattern or a directory that the user may have meant by a name that selected nothing.

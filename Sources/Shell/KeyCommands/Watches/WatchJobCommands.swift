@@ -18,7 +18,7 @@ extension Command {
       }
     }
     if !jobs.isEmpty, invocation.personTypesAndReads, !invocation.printsFields {
-      invocation.inform("to stop a job, use `unwatch` with its number")
+      invocation.teach("unwatch", saying: "to stop a job, use `unwatch` with its number")
     }
   }
 

@@ -10,6 +10,7 @@ import ShellOutput
 //     note      note:                      always                  no error
 //     inform    none                       always                  no error
 //     hint      none                       only for a person       no error
+//     teach     none                       once for a person       no error
 extension Invocation {
   /// Prints a message on standard error, followed by commands for pasting.
   package func inform(_ text: String, run commands: [SuggestedCommand] = []) {
@@ -20,6 +21,13 @@ extension Invocation {
   /// Prints a message only if a person reads the output, for example to explain an empty result.
   package func hint(_ text: String, run commands: [SuggestedCommand] = []) {
     if personReadsResults { inform(text, run: commands) }
+  }
+
+  /// Prints a hint that only teaches a command. After a typed line, it is dim, and appears once in a session.
+  package func teach(_ commandName: String, saying text: String) {
+    guard personTypesAndReads else { return hint(text) }
+    guard session.recordLesson(about: commandName) else { return }
+    console.writeError(terminalStyle.paint(console.fitted(text), TerminalStyle.dim) + "\n")
   }
 
   /// Runs `body` only if hints are shown, so that scripts don't pay for the requests behind a hint.

@@ -93,6 +93,7 @@ package final class Session: Sendable {
     var previousDirectory: [UInt8] = []
     var isDirectoryInDoubt = false
     var declaredDirectories: Set<Data> = []
+    var taughtCommands: Set<String> = []
     /// The clusters of the read-only contexts that this session has left, by their names.
     var guardedClusters: [String: ClusterIdentity] = [:]
     var variables = Variables()
@@ -211,6 +212,11 @@ package final class Session: Sendable {
   package var declaredDirectories: Set<Data> {
     get { state.withLock { $0.declaredDirectories } }
     set { state.withLock { $0.declaredDirectories = newValue } }
+  }
+
+  /// Records that a hint teaches a command. Returns false if an earlier hint has done so.
+  func recordLesson(about commandName: String) -> Bool {
+    state.withLock { $0.taughtCommands.insert(commandName).inserted }
   }
 
   package var variables: Variables { state.withLock { $0.variables } }
