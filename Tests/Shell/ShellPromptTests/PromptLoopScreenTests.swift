@@ -98,8 +98,7 @@ struct PromptLoopScreenTests {
       delete 2 keys? [y/N] n
       nothing was written
       etch:memory> ls /s
-      /s/1
-      /s/2
+      /s/1  /s/2
       etch:memory>
       """)
   }

@@ -53,4 +53,19 @@ struct PageTests {
     // All names, and the first values. The stub also returns the keys of a count.
     #expect(etcd.asked.keys < 13_000)
   }
+
+  @Test("Held output can be shown early, and is not printed again at the end")
+  func shownEarly() async throws {
+    let captured = CapturedSession(StubEtcd(), mode: .prompt, isTerminal: true)
+    let page = Page(on: captured.session.console, size: (columns: 80, rows: 24), program: ["true"])
+    let console = Console(sink: page, to: .terminal(isColored: false))
+    console.writeLine("first")
+    #expect(captured.sink.output == "")
+    console.showHeldOutputSoon()
+    try await eventually { captured.sink.output == "first\n" }
+    console.writeLine("second")
+    #expect(captured.sink.output == "first\n")
+    await page.end()
+    #expect(captured.sink.output == "first\nsecond\n")
+  }
 }

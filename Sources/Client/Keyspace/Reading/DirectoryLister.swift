@@ -106,6 +106,9 @@ package struct DirectoryLister {
     return nil
   }
 
+  /// True if ``next()`` has to wait for the server.
+  package var needsRead: Bool { if case .gap = parts.dropFirst(position).first { true } else { false } }
+
   /// Reads once, and returns the entries found, in key order. Later reads may find others between them. Don't combine
   /// it with ``next()``.
   ///

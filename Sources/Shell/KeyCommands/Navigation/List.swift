@@ -19,7 +19,8 @@ extension Command {
       subdirectories. With -l, the values are read too, because etcd does not report sizes.
 
       At the prompt, you can specify several names, and -l also previews each value and shows the number of keys in
-      each directory. Counts that are slow or unavailable are left blank.
+      each directory. Counts that are slow or unavailable are left blank. A plain listing there has columns, which
+      are read from left to right; `ls -1` prints one name on each line.
 
       If a key has the same name as the directory, including the trailing slash, it is listed under its full name. In
       a script, that key is reported on standard error instead.
@@ -27,19 +28,26 @@ extension Command {
     examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], effects: .readsKeys, output: .records
   ) { invocation in
     var listing = Listing(["entry"], by: invocation, isLong: invocation[isLong])
+    if !invocation[isRecursive], !invocation[Scope.prefix] { listing.useColumns() }
+    let missing = try await listArguments(into: &listing, by: invocation)
+    try await listing.end()
+    for error in missing.dropLast() { invocation.console.writeErrorLine(invocation.session.describe(error)) }
+    if let error = missing.last { throw error }  // The caller prints the last error and uses its exit status.
+    if listing.isEmpty { invocation.hint("no keys found") }
+  }
+
+  /// Returns the errors of the names that could not be listed, if there are several names.
+  private static func listArguments(into listing: inout Listing, by invocation: Invocation) async throws -> [ShellError] {
+    defer { listing.showColumns(isFinal: true) }
     var missing: [ShellError] = []
-    if invocation.words.isEmpty { try await list(at: 0, into: &listing, by: invocation) }
-    for index in invocation.words.indices {
+    for index in 0..<max(1, invocation.words.count) {
       do {
         try await list(at: index, into: &listing, by: invocation)
       } catch let error as ShellError where invocation.words.count > 1 {
         missing.append(error)
       }
     }
-    try await listing.end()
-    for error in missing.dropLast() { invocation.console.writeErrorLine(invocation.session.describe(error)) }
-    if let error = missing.last { throw error }  // The caller prints the last error and uses its exit status.
-    if listing.isEmpty { invocation.hint("no keys found") }
+    return missing
   }
 
   private static func list(at index: Int, into listing: inout Listing, by invocation: Invocation) async throws {
@@ -65,6 +73,7 @@ extension Command {
           keysInEntry += 1
           if isDirectory { listing.directoryCounts?.set(keysInEntry, for: entry) }
         }
+        listing.showColumns()
       }
     } else {
       var lister = DirectoryLister(below: prefix, on: invocation.listingClient, at: invocation.viewpoint.revision)
@@ -79,6 +88,7 @@ extension Command {
           listing.add(entry.name, isKey: entry.isKey)
           listing.directoryCounts?.add(entry, at: lister.revision)
         }
+        if lister.needsRead { listing.showColumns() }
       }
     }
     if isEmpty, !directory.isEmpty { listing.add(try await invocation.requireKey(directory).key) }  // It may be a key.

@@ -1,6 +1,7 @@
 import Essentials
 import ShellCore
 import ShellOutput
+import ShellTerminal
 
 /// Prints the results of `ls`, `find` and `grep`: as lines right away, or as records at the end in the other formats.
 struct Listing {
@@ -11,7 +12,10 @@ struct Listing {
   private var records: Records
   /// The positions in `records` of the names that are directories and not also keys.
   private var directories: Set<Int> = []
-  private(set) var isEmpty = true
+  private var count = 0
+  private var grid: NameGrid?
+  /// The number of names to collect before the first row of the grid, so that its columns suit most of them.
+  private var sampleCount = 0
   /// The number of keys in each directory; nil unless the listing shows these counts.
   var directoryCounts: DirectoryCounts?
 
@@ -22,21 +26,46 @@ struct Listing {
   init(_ names: [String], by invocation: Invocation, isLong: Bool = false, hasLinesInYAML: Bool = false) {
     self.invocation = invocation
     self.isLong = isLong
-    order = invocation.flags[ListingOrder.flag]
+    let order = invocation.flags[ListingOrder.flag]
+    self.order = order == .name ? nil : order  // Names arrive in that order.
     let isLineFormat = (hasLinesInYAML && invocation.format == .yaml) || invocation.format == .simple
     hasLines = isLineFormat && !isLong
     records = Records(names)
     if isLong, invocation.showsExtrasInTable { directoryCounts = DirectoryCounts() }
   }
 
+  var isEmpty: Bool { count == 0 }
+
+  /// Prints the names in columns, if the line was typed at the prompt and they would otherwise be plain lines.
+  mutating func useColumns() {
+    guard hasLines, invocation.personTypesAndReads, !invocation.isGiven(ListingOrder.flag), let size = Terminal.size
+    else { return }
+    grid = NameGrid(width: size.columns)
+    // This delays nothing, because output that may need a pager is held back until it fills the screen.
+    if invocation.console.isHoldingOutput { sampleCount = size.rows }
+  }
+
   mutating func add(_ name: Data, isKey: Bool = true) {
+    if grid != nil {
+      count += 1
+      let shown = invocation.shownKey(invocation.displayedKey(name), isKey: isKey)
+      grid?.add(String(decoding: shown, as: UTF8.self))
+      return
+    }
     if !isKey { directories.insert(records.rows.count) }
     add([.key(name)]) { $0.reportRow(key: $0.displayedKey(name), isKey: isKey) }
   }
 
+  /// Shows the columns so far. Call it before waiting for more names, and with `isFinal` when there are no more.
+  mutating func showColumns(isFinal: Bool = false) {
+    guard isFinal || count >= sampleCount, let rows = grid?.takeRows(isFinal: isFinal), !rows.isEmpty else { return }
+    invocation.console.writeLine(rows.joined(separator: "\n"))
+    if !isFinal { invocation.console.showHeldOutputSoon() }
+  }
+
   /// Adds a result: calls `printLine` if lines are printed right away, and otherwise keeps `record` for ``end()``.
   mutating func add(_ record: [Records.Field], _ printLine: (Invocation) -> Void) {
-    isEmpty = false
+    count += 1
     if hasLines, order == nil { printLine(invocation) } else { records.rows.append(record) }
   }
 

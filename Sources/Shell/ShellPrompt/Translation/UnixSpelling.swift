@@ -29,15 +29,21 @@ enum UnixSpelling {
       reason: "etch does not expand braces, so both names must be written out")
   }
 
-  /// `ls -ltr` and `ll -S`. Next to a sorting flag, -r reverses the order.
+  /// `ls -ltr`, `ll -S` and `ls -1`, as a sorted listing has no columns. Next to -t or -S, -r reverses the order.
   private static func sortedListing(_ words: [Word]) -> Rewrite? {
     guard ["ls", "ll", "la"].contains(words[0].text) else { return nil }
     let knownLetters = "lrRtSsaA1FGChp"
-    let flags = words.filter { $0.looksLikeFlag && $0.text.dropFirst().allSatisfy(knownLetters.contains) }
+    let candidates = zip(words, words.dropFirst()).filter { $0.0.text != "--rev" }.map(\.1)  // Not `--rev -1`.
+    let flags = candidates.filter { $0.looksLikeFlag && $0.text.dropFirst().allSatisfy(knownLetters.contains) }
     let letters = flags.map(\.text).joined()
-    guard let sortLetter = letters.last(where: "tS".contains) else { return nil }
-    let (order, reversedOrder) = sortLetter == "t" ? ("newest", "oldest") : ("largest", "smallest")
-    var command = ["ls", "--order", letters.contains("r") ? reversedOrder : order]
+    let isReversed = letters.contains("r")
+    var command = ["ls", "--order"]
+    switch letters.last(where: "tS".contains) {
+    case "t": command.append(isReversed ? "oldest" : "newest")
+    case "S": command.append(isReversed ? "smallest" : "largest")
+    case nil where letters.contains("1") && !isReversed: command.append("name")
+    default: return nil
+    }
     if words[0].text != "ls" || letters.contains("l") || letters.contains("s") { command.append("-l") }
     if letters.contains("R") { command.append("-r") }
     return Rewrite(

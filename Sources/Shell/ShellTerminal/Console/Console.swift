@@ -12,6 +12,10 @@ package final class Console: Sendable {
     func write(_ bytes: [UInt8], toErrors: Bool)
     /// Makes everything written so far visible.
     func flush()
+    /// True while output is held back in case it needs a pager.
+    var isHoldingOutput: Bool { get }
+    /// Shows that output in a moment. Unlike after `flush`, the pager may still start.
+    func showHeldOutputSoon()
     /// Waits until a reader that takes its time, such as a pager, wants more.
     func waitForReader() async
     /// True if the sink keeps its output in memory, and has reached its limit.
@@ -166,6 +170,12 @@ package final class Console: Sendable {
     }
   }
 
+  /// True if output appears only once it fills the screen or is complete, because it may need a pager.
+  package var isHoldingOutput: Bool { sink.isHoldingOutput }
+
+  /// Shows the held output in a moment, even if it doesn't fill the screen by then. A pager that starts later repeats it.
+  package func showHeldOutputSoon() { sink.showHeldOutputSoon() }
+
   /// Waits until the user scrolls near the end of the output so far, if it is in a pager.
   package func waitForReader() async { await sink.waitForReader() }
 
@@ -212,6 +222,8 @@ extension Console.Destination {
 
 extension Console.Sink {
   package func flush() {}
+  package var isHoldingOutput: Bool { false }
+  package func showHeldOutputSoon() {}
   package func waitForReader() async {}
   package var isFull: Bool { false }
 }

@@ -13,7 +13,8 @@ import Synchronization
 /// never paged.
 package final class Page: Console.Sink {
   private enum State {
-    case holding([UInt8], rows: Int)
+    /// The first `shownCount` bytes are on the screen already.
+    case holding([UInt8], rows: Int, shownCount: Int = 0)
     case paging(PipedProgram)
     case passingThrough
   }
@@ -59,15 +60,15 @@ package final class Page: Console.Sink {
   package func write(_ bytes: [UInt8], toErrors: Bool) {
     state.withLock { state in
       switch state {
-      case .holding(let held, let rows):
+      case .holding(let held, let rows, let shownCount):
         if toErrors {  // Print the held output first, to keep the order.
-          screen.writeRaw(held)
+          screen.writeRaw(Array(held[shownCount...]))
           screen.writeError(String(decoding: bytes, as: UTF8.self))
           state = .holding([], rows: rows)
           return
         }
         let rows = rows + Self.rows(of: bytes, columns: size.columns)
-        state = .holding(held + bytes, rows: rows)
+        state = .holding(held + bytes, rows: rows, shownCount: shownCount)
         // Start the pager once the output leaves no row for the prompt.
         guard rows >= size.rows else { return }
         screen.lendTerminal()
@@ -79,7 +80,7 @@ package final class Page: Console.Sink {
         }
         guard pager.startFailure == nil else {
           screen.takeTerminalBack()
-          screen.writeRaw(held + bytes)
+          screen.writeRaw(held[shownCount...] + bytes)
           state = .passingThrough
           return
         }
@@ -94,9 +95,23 @@ package final class Page: Console.Sink {
 
   package func flush() {
     state.withLock { state in
-      guard case .holding(let held, _) = state else { return }
-      screen.writeRaw(held)
+      guard case .holding(let held, _, let shownCount) = state else { return }
+      screen.writeRaw(Array(held[shownCount...]))
       state = .passingThrough
+    }
+  }
+
+  package var isHoldingOutput: Bool { state.withLock { if case .holding = $0 { true } else { false } } }
+
+  package func showHeldOutputSoon() {
+    Task.detached { [self] in
+      // If the pager starts meanwhile, it doesn't have to repeat these rows.
+      try await Task.sleep(for: .milliseconds(20))
+      state.withLock { state in
+        guard case .holding(let held, let rows, let shownCount) = state else { return }
+        screen.writeRaw(Array(held[shownCount...]))
+        state = .holding(held, rows: rows, shownCount: held.count)
+      }
     }
   }
 
