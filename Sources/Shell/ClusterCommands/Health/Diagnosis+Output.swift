@@ -18,7 +18,7 @@ extension Invocation {
   func examiner(through etcd: any Etcd) -> Examiner {
     let metricsURLs = flags[MetricsURLs.flag].split(separator: ",").map(String.init)
     var examiner = session.examiner(through: etcd, metricsURLs: metricsURLs)
-    if personReadsResults, format == .simple { examiner.addedNames = session.addedMembers }
+    if personReadsResults || showsTypedTables, format == .simple { examiner.addedNames = session.addedMembers }
     return examiner
   }
 }
@@ -27,8 +27,8 @@ extension Diagnosis {
   /// Prints the members, the number of failures that the cluster can tolerate, and the verdict.
   func show(for invocation: Invocation, withCertificates: Bool = false) throws {
     let console = invocation.console
-    try invocation.show(
-      invocation.personReadsResults ? membersForPerson : members(isForProgram: false).withScriptColumnsOnly)
+    let showsNames = invocation.personReadsResults || invocation.showsTypedTables
+    try invocation.show(showsNames ? membersForPerson : members(isForProgram: false).withScriptColumnsOnly)
     console.writeLine("")
     if invocation.personReadsResults {
       // Certificate dates are omitted for an unhealthy cluster, to leave room for the findings.
@@ -45,7 +45,7 @@ extension Diagnosis {
       invocation.writeLine(tolerance, style: faultTolerance == 0 ? TerminalStyle.warning : "")
     }
     if let scopeText { console.writeLine(console.fitted(scopeText)) }
-    let report = text(withEndpoints: !invocation.personReadsResults, formatter: invocation.session.formatted)
+    let report = text(withEndpoints: !showsNames, formatter: invocation.session.formatted)
     let verdictAndDetails = report.split(separator: "\n", maxSplits: 1).map(String.init)
     invocation.writeLine(verdictAndDetails[0], style: verdictStyle)
     if verdictAndDetails.count > 1 { console.writeLine(console.fitted(verdictAndDetails[1])) }

@@ -48,13 +48,20 @@ extension Command {
 private func showTables(every interval: Duration, times count: Int64, _ invocation: Invocation) async throws {
   var last = try await invocation.examiner.sampleLoad(after: nil)
   let isForPerson = invocation.personReadsResults && invocation.format == .simple
+  let showsNames = invocation.showsTypedTables && invocation.format == .simple
   var shownRemarks: [String] = []
   for _ in 0..<count {
     try await Task.sleep(for: interval)
     let next = try await invocation.examiner.sampleLoad(after: last)
     var activities = MemberActivity.all(from: last, to: next)
-    if isForPerson { activities = activities.sortedByName }
-    try invocation.show(MemberActivity.records(activities, isForProgram: [.json, .ndjson].contains(invocation.format)))
+    if isForPerson || showsNames { activities = activities.sortedByName }
+    var records = MemberActivity.records(activities, isForProgram: [.json, .ndjson].contains(invocation.format))
+    // The full screen names the members, so `top | grep NAME` must find them. An embedded node's endpoint is its name.
+    if showsNames, activities.contains(where: { $0.probe.name != $0.probe.endpoint }) {
+      records.names.insert("member", at: 0)
+      records.rows = zip(activities, records.rows).map { [.text($0.probe.name)] + $1 }
+    }
+    try invocation.show(records)
     if isForPerson {
       for line in activities.compactMap(\.requestsText) {
         invocation.console.writeLine(invocation.console.fitted(line))

@@ -45,7 +45,7 @@ extension Command {
     let contexts = try session.contexts()
     guard let word = options.context else {
       // Only a person gets the extra column, because scripts may rely on the number of columns.
-      let showsReadOnly = invocation.personReadsResults
+      let showsReadOnly = invocation.personReadsResults || invocation.showsTypedTables
       var records = Records(["context", "endpoints", "user"] + (showsReadOnly ? ["read-only"] : []))
       for (name, context) in contexts.known.sorted(by: { $0.key < $1.key }) {
         var row: [Records.Field] = [

@@ -24,14 +24,14 @@ extension Command {
     let isLockName = !invocation.words.isEmpty && argument.last != DirectoryPath.separator
     if isLockName {
       // At the prompt, also list the locks below the name. Otherwise, or if none is found, list only the named lock.
-      let keys = invocation.personTypesAndReads ? try await etcd.contenders(in: argument) : []
+      let keys = invocation.showsTypedTables ? try await etcd.contenders(in: argument) : []
       let locksAtOrBelow = keys.compactMap { lockName(of: $0.key, on: $0.lease) }
       names = locksAtOrBelow.isEmpty ? [argument] : Set(locksAtOrBelow)
     } else {
       // Find the locks through their leases. At the prompt, `/jobs/` also selects the lock `/jobs` itself.
       let leases = try await etcd.allLeases()
       names = Set(leases.flatMap { lease in lease.keys.compactMap { lockName(of: $0, on: lease.id) } })
-        .filter { $0.starts(with: argument) || (invocation.personTypesAndReads && $0 == argument.dropLast()) }
+        .filter { $0.starts(with: argument) || (invocation.showsTypedTables && $0 == argument.dropLast()) }
     }
     var records = Records(["lock", "state", "lease", "ttl", "value"])
     for name in names.sorted(by: { $0.lexicographicallyPrecedes($1) }) {

@@ -26,6 +26,7 @@ struct DetailedListing {
   private let heading: String  // The heading of the column of names.
   /// The number of keys in each directory, if it is known.
   private let keyCounts: KeyMap<Int>
+  private let showsExtras: Bool
   private let showsValues: Bool
   private let ages: RevisionTimes?
   private var unread: ArraySlice<Name>
@@ -39,7 +40,8 @@ struct DetailedListing {
     self.heading = heading
     self.keyCounts = keyCounts
     unread = names[...]
-    showsValues = isLong && invocation.showsExtrasInTable
+    showsExtras = isLong && invocation.showsExtrasInTable
+    showsValues = showsExtras && invocation.personReadsResults  // In a pipe, a search for a name would match values.
     ages = invocation.knownAges
   }
 
@@ -59,7 +61,7 @@ struct DetailedListing {
     while true {
       try await read(upTo: rowLimit)
       let shown = entries.prefix(rowLimit)
-      try invocation.show(records(of: shown, timesLeft: showsValues ? await timesLeft(of: shown) : [:]))
+      try invocation.show(records(of: shown, timesLeft: showsExtras ? await timesLeft(of: shown) : [:]))
       entries.removeFirst(min(rowLimit, entries.count))
       if entries.isEmpty, unread.isEmpty { return }
       await invocation.console.waitForReader()
@@ -123,19 +125,19 @@ struct DetailedListing {
   private func records(of entries: ArraySlice<Entry>, timesLeft: [Int64: Int64]) -> Records {
     var names = ["size", "revision", "lease"]
     if ages != nil { names.append("age") }
-    if showsValues { names += ["ttl", "keys"] }
+    if showsExtras { names += ["ttl", "keys"] }
     names.append(heading)
     if showsValues { names.append("value") }
     var table = Records(names)
     table.rows = entries.map { entry in
       let name = Records.Field.key(invocation.format == .simple ? invocation.displayedKey(entry.key) : entry.key)
-      guard showsValues else { return entry.details + [name] }
+      guard showsExtras else { return entry.details + [name] }
       let timeLeft: Records.Field = timesLeft[entry.lease].map { .text("\($0)s") } ?? .nothing
       let keyCount: Records.Field = keyCounts[entry.key].map { .count($0) } ?? .nothing
-      return entry.details + [timeLeft, keyCount, name, entry.preview()]
+      return entry.details + [timeLeft, keyCount, name] + (showsValues ? [entry.preview()] : [])
     }
     var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
-    if showsValues { columns.merge(["lease": .low, "ttl": .number, "keys": .number, "value": .preview]) { $1 } }
+    if showsExtras { columns.merge(["lease": .low, "ttl": .number, "keys": .number, "value": .preview]) { $1 } }
     if invocation.words.count == 1, !invocation.isPattern(at: 0) {
       let directory = invocation.displayedKey(DirectoryPath.prefix(of: invocation.words[0].data))
       columns[heading] = .key(in: Quoting.name(directory))

@@ -30,7 +30,7 @@ extension Command {
     let prefix = invocation.prefix(at: 0)
     var table = UsageTable(invocation: invocation, hasSizes: options.measuresSizes)
     var total = EntryUsage(name: invocation.isPattern(at: 0) ? Data() : prefix)  // An empty name prints as "total".
-    let beginsWithTotal = !options.measuresSizes && invocation.showsExtrasInTable
+    let beginsWithTotal = !options.measuresSizes && invocation.personTypesAndReads && invocation.format == .simple
     // Entries arrive in the order of their names, so any other order has to wait for the last one.
     let holdsEntries = options.order != .name
     var held = [EntryUsage]()

@@ -37,7 +37,8 @@ extension Command {
   }
 
   /// Returns the errors of the names that could not be listed, if there are several names.
-  private static func listArguments(into listing: inout Listing, by invocation: Invocation) async throws -> [ShellError] {
+  private static func listArguments(into listing: inout Listing, by invocation: Invocation) async throws -> [ShellError]
+  {
     defer { listing.showColumns(isFinal: true) }
     var missing: [ShellError] = []
     for index in 0..<max(1, invocation.words.count) {
@@ -80,7 +81,8 @@ extension Command {
       while let entry = try await lister.next() {
         isEmpty = false
         // Don't list a key named like the directory itself for a script, because a recursive script would loop on it.
-        if entry.name == prefix, !invocation.personReadsResults {
+        let isForPerson = invocation.personReadsResults || (invocation[isLong] && invocation.showsTypedTables)
+        if entry.name == prefix, !isForPerson {
           invocation.inform(
             "there is also a key with the same name as the directory",
             run: [invocation.suggestion("get", keys: [prefix], areKeys: true)])

@@ -90,6 +90,6 @@ struct Listing {
 }
 
 extension Invocation {
-  /// True if tables include the extra columns and totals that only a person gets.
-  var showsExtrasInTable: Bool { personTypesAndReads && format == .simple }
+  /// True if tables include the extra columns that only a typed line gets.
+  var showsExtrasInTable: Bool { showsTypedTables && format == .simple }
 }

@@ -16,7 +16,8 @@ extension Command {
     details: """
       Lists the changes since the last compaction, oldest first. Each change has a label, such as /app/port@3, that
       you can pass to `diff` and `revert`. At a terminal, only the changed parts of each value are shown, and the
-      prompt adds the time of the change if it is known.
+      prompt adds the time of the change if it is known. If you pipe it to grep or a pager there, each change is one
+      line.
 
       To see compacted changes, and which user made each change, start etch with --replay. See `help replay`.
 
@@ -117,6 +118,11 @@ private struct HistoryPrinter {
           return invocation.show(change, after: head, before: tail)
         }
         invocation.console.writeRaw(head + tail + "\n")
+      } else if invocation.feedsPagerOrSearch {
+        invocation.willPrint([entry.kv])
+        let label = "\(Quoting.pastable(entry.kv.key))@\(entry.revision) \(entry.type.name)\(writer)"
+        let value = entry.type == .put ? " \(invocation.singleLine(of: entry.kv.value))" : ""
+        return invocation.console.writeLine(label + value)
       } else {
         invocation.console.writeLine(name + Array(" \(entry.type.name)\(writer)".utf8))
       }

@@ -26,6 +26,7 @@ package enum Audience: Equatable, Sendable {
 //     personReadsResults         yes         no               yes           yes
 //     personReadsMessages        yes         yes              yes           yes
 //     personTypesAndReads        yes         no               no            no
+//     showsTypedTables           yes         yes              no            no
 
 extension Session {
   /// True if a person has typed the running line at the prompt. Unlike the audience, this can change what a write
@@ -58,6 +59,18 @@ extension Invocation {
 
   /// True if no script can depend on the results, which may therefore include extra details.
   package var personTypesAndReads: Bool { personReadsResults && isTypedAtPrompt }
+
+  /// True if etch's own tables have the columns that a typed line gets on the screen, also after a typed `|`.
+  package var showsTypedTables: Bool { personTypesAndReads || typedPipeProgram != nil }
+
+  /// The program after a `|` that was typed at the prompt, if the format is simple. Nil for a pipe in an alias, and if
+  /// `let` or `put` stores the result, because those may pick a field by its position.
+  var typedPipeProgram: String? {
+    guard let program = console.typedProgram, isTypedAtPrompt, audience.isPipe, format == .simple, !isHex else {
+      return nil
+    }
+    return program
+  }
 
   /// True if `confirm` would ask the user: for a typed line without `--yes`, or in a full-screen view.
   package var asksForConfirmation: Bool { personToAsk != nil || Question.askInView != nil }

@@ -47,7 +47,7 @@ extension Invocation {
   /// The times of revisions, for a column with the age of each key. Nil in scripts, in formats other than simple and
   /// table, and if no time is known.
   package var knownAges: RevisionTimes? {
-    guard personTypesAndReads, format == .simple || format == .table else { return nil }
+    guard showsTypedTables, format == .simple || format == .table else { return nil }
     let times = session.revisionTimes
     return times.hasTimes ? times : nil
   }

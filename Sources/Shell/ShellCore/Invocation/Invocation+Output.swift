@@ -26,7 +26,13 @@ extension Invocation {
     if format == .simple { try await printText() } else { try await show(output) }
   }
 
-  package func show(_ records: Records) throws(ShellError) { try write(.records(records), by: outputWriter) }
+  package func show(_ records: Records) throws(ShellError) {
+    guard typedPipeProgram != nil else { return try write(.records(records), by: outputWriter) }
+    // Only a pager gets the headings, which would be counted by `wc -l` and selected by `head -1`.
+    for line in FittedTable(piping: records).lines.dropFirst(feedsPager ? 0 : 1) {
+      console.writeLine(line.map(\.text).joined())
+    }
+  }
 
   /// Prints records, but calls `printText` for the simple format, and prefers `table` for the table format.
   package func show(_ records: Records, asTable table: Records? = nil, simply printText: () throws -> Void) throws {

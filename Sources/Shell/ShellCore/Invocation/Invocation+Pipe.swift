@@ -9,15 +9,13 @@ import StoredValues
 extension Invocation {
   private enum PipeReader { case json, text }
 
-  private static let jsonTools: Set<Substring> = ["jq", "gojq", "jaq", "yq"]
-  private static let textTools: Set<Substring> = [
-    "grep", "egrep", "rg", "less", "more", "bat", "head", "tail", "sed", "awk", "cut", "sort", "uniq",
-  ]
+  private static let jsonTools: Set = ["jq", "gojq", "jaq", "yq"]
+  private static let pagers: Set = ["less", "more", "bat"]
+  private static let searchTools: Set = ["grep", "egrep", "rg"]
+  private static let textTools = pagers.union(searchTools).union(["head", "tail", "sed", "awk", "cut", "sort", "uniq"])
 
   private var pipeReader: PipeReader? {
-    guard let words = typedPipeline?.prefix(while: { $0 != "|" }).split(whereSeparator: \.isWhitespace), !isHex,
-      let program = words.first?.split(separator: "/").last
-    else { return nil }
+    guard let words = typedPipeline?.firstWords, !isHex, let program = words.first else { return nil }
     // Two flags change what a tool expects: `head -c` needs the stored bytes, and `jq -R` needs text.
     if ["head", "tail"].contains(program), words.contains(where: { $0.hasPrefix("-c") }) { return nil }
     if Self.jsonTools.contains(program) { return words.contains { $0.hasPrefix("-R") } ? .text : .json }
@@ -34,20 +32,27 @@ extension Invocation {
   /// True if the pipe's first program works on lines.
   package var feedsTextTool: Bool { pipeReader == .text && format == .simple }
 
+  var feedsPager: Bool { typedPipeProgram.map(Self.pagers.contains) ?? false }
+
+  /// True if a typed pipe begins with a pager or a search, whose results a person usually reads.
+  package var feedsPagerOrSearch: Bool { feedsPager || typedPipeProgram.map(Self.searchTools.contains) == true }
+
+  /// A value without line breaks.
+  package func singleLine(of value: Data) -> String {
+    let object = session.settings.decodesValues ? KubernetesObject(value) : nil
+    return (try? object?.document.sorted.json()) ?? Quoting.pastable(value)
+  }
+
   /// A whole event on one line: `PUT /app/port@7 = 8080`.
   package func pipedLine(of event: Event) -> String {
-    func text(_ value: Data) -> String {
-      let object = session.settings.decodesValues ? KubernetesObject(value) : nil
-      return (try? object?.document.sorted.json()) ?? Quoting.pastable(value)
-    }
-    let value = event.type == .put ? " = \(text(event.kv.value))" : ""
-    let previous = event.hasPrevKv ? " (was \(text(event.prevKv.value)))" : ""
+    let value = event.type == .put ? " = \(singleLine(of: event.kv.value))" : ""
+    let previous = event.hasPrevKv ? " (was \(singleLine(of: event.prevKv.value)))" : ""
     return "\(event.type.name) \(Quoting.name(event.kv.key, at: event.kv.modRevision))\(value)\(previous)"
   }
 
   /// True if the jq filter after `-w json` names a field of a Kubernetes object, rather than of etcd's response.
   package func pipeSelectsFields(of kvs: [KeyValue], isOneKey: Bool) -> Bool {
-    guard format == .json, pipeReader == .json, session.settings.decodesValues, let pipeline = typedPipeline,
+    guard format == .json, pipeReader == .json, session.settings.decodesValues, let pipeline = typedPipeline?.text,
       !pipeline.contains("kvs")  // A filter that mentions `kvs` was written for etcd's response.
     else { return false }
     // A Kubernetes Event also has a `count` field. When a range is read, assume that the response's field is meant.

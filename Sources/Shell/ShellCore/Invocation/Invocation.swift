@@ -96,11 +96,11 @@ package struct Invocation: Arguments, Sendable {
   }
 
   /// The text after `|`, if the line was typed at the prompt or ends in `put`, and was not written for etcdctl.
-  package var typedPipeline: String? {
+  package var typedPipeline: SystemLine? {
     guard let output = redirection?.output, output.sign.sign == .pipe, audience.isPipe,
       session.isTypedAtPrompt || session.settings.isPipelineStored
     else { return nil }
-    return output.line.text
+    return output.line
   }
 
   package func replacingArgument(at index: Int, with name: Data) -> Invocation {

@@ -12,6 +12,7 @@ struct LineReader {
   private(set) var words: [Word]
   /// The number of leading words whose variables have been replaced.
   private var expandedCount = 0
+  private var aliasEnd = 0  // The position after the words that came from an alias.
   private(set) var tailWordCount: Int?  // The number of words from the operator on; nil until it is known.
   private(set) var assignedName: String?
   private(set) var isVariableMissing = false
@@ -56,7 +57,9 @@ struct LineReader {
     if index > 0 { try expandVariables(upTo: index + 1, for: nil) }
     guard !settings.aliases.isEmpty, settings.aliases[words[index].text] != nil else { return nil }
     let alias = words[index]
-    words.replaceSubrange(index...index, with: settings.expanded([alias]))
+    let definition = settings.expanded([alias])
+    words.replaceSubrange(index...index, with: definition)
+    aliasEnd = max(aliasEnd, index + 1) + definition.count - 1
     expandedCount = index  // The definition may contain variables.
     return alias
   }
@@ -327,7 +330,8 @@ struct LineReader {
         "the input redirection (<) must come before the output redirection (\(sign.text))", at: misplacedInput)
     }
     let text = try text(afterOperatorAt: index)
-    let line = kind == .pipe ? SystemLine(text) : SystemLine(kind, file: text)
+    var line = kind == .pipe ? SystemLine(text) : SystemLine(kind, file: text)
+    line.isFromAlias = index < aliasEnd
     if let name = line.unknownName(in: variables) {
       warnings.append(
         .syntax(

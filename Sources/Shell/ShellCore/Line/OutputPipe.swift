@@ -63,7 +63,10 @@ struct OutputPipe: Sendable {
     let settings = session.settings
     // Outside strict mode, the programs in a `let` get the session's format, because existing scripts parse it.
     let ignoresFormat = settings.isStrict || settings.isPipelineStored
-    return .redirection(replacedFile: replacedFile, isPlain: output?.isPlain == true && ignoresFormat)
+    let isTypedPipe = sign.sign == .pipe && !line.isFromAlias && output == nil
+    return .redirection(
+      replacedFile: replacedFile, isPlain: output?.isPlain == true && ignoresFormat,
+      typedProgram: isTypedPipe ? line.firstWords.first : nil)
   }
 
   private func makeSink(running text: String, with variables: [(String, String)], cancelling canceller: Canceller)

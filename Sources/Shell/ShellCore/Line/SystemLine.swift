@@ -9,6 +9,8 @@ package struct SystemLine: Sendable {
   let text: String
   /// True if the line was generated for `> FILE` or `>> FILE`.
   private(set) var isFileRedirection = false
+  /// True if the text comes from the definition of an alias.
+  var isFromAlias = false
   private let outline: SystemLineOutline
 
   package init(_ text: String) {
@@ -63,6 +65,13 @@ package struct SystemLine: Sendable {
       let exists = access(path, F_OK) == 0
       return access(exists ? path : PosixDisk.folder(of: path), W_OK) != 0
     }
+  }
+
+  /// The words of the first command, with its program's name in place of a path.
+  var firstWords: [String] {
+    var words = text.prefix { $0 != "|" }.split(whereSeparator: \.isWhitespace)
+    if let name = words.first?.split(separator: "/").last { words[0] = name }
+    return words.map(String.init)
   }
 
   /// False for a plain `> FILE`, but true for `> FILE && PROGRAM`.

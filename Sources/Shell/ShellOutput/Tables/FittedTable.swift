@@ -47,10 +47,16 @@ package struct FittedTable {
   private var hidden: [Column] = []
   private var isShortened = false
 
-  package init(_ records: Records, style: TerminalStyle) {
+  package init(_ records: Records, style: TerminalStyle) { self.init(records, on: style) }
+
+  /// A table of any width for a program such as `grep`. Keys are not escaped for pasting, since the system shell removes
+  /// those escapes from a pasted pattern.
+  package init(piping records: Records) { self.init(records, on: nil) }
+
+  private init(_ records: Records, on style: TerminalStyle?) {
     rows = records.sortedRows
     remedy = records.layout.remedy
-    limit = style.width ?? .max
+    limit = style?.width ?? .max
     for (position, name) in records.names.enumerated() {
       let cells = rows.map { $0[position].text(on: style).escapingControls }
       let isBlank = !cells.isEmpty && cells.allSatisfy(\.isEmpty)

@@ -35,7 +35,8 @@ package final class Console: Sendable {
     /// - Parameters:
     ///   - replacedFile: the file after `>`, which the first output empties.
     ///   - isPlain: true if the output is piped through programs into a variable, so no output format applies.
-    case redirection(replacedFile: String? = nil, isPlain: Bool = false)
+    ///   - typedProgram: the program after a `|` that is not in an alias, unless its output is captured.
+    case redirection(replacedFile: String? = nil, isPlain: Bool = false, typedProgram: String? = nil)
   }
 
   private let destination: Destination
@@ -75,9 +76,10 @@ package final class Console: Sendable {
   /// True if progress may be drawn on the terminal. False in a pipeline, whose last program may have the screen.
   package var showsProgress: Bool { isTerminal || (destination == .file && isErrorTerminal) }
   package var isRedirected: Bool { if case .redirection = destination { true } else { false } }
-  package var replacedFile: String? { if case .redirection(let file, _) = destination { file } else { nil } }
+  package var replacedFile: String? { if case .redirection(let file, _, _) = destination { file } else { nil } }
+  package var typedProgram: String? { if case .redirection(_, _, let name) = destination { name } else { nil } }
   /// True if the output goes to a variable, through programs or directly (`result`). The session's format is ignored.
-  package var isPlain: Bool { if case .redirection(_, isPlain: true) = destination { true } else { result != nil } }
+  package var isPlain: Bool { if case .redirection(_, isPlain: true, _) = destination { true } else { result != nil } }
 
   /// True if further output is discarded.
   var isFull: Bool { sink.isFull }
