@@ -167,7 +167,7 @@ struct MirrorTests {
   }
 
   @Test(
-    "A late write is repaired, and nothing is written again without one",
+    "A late write is repaired, but another client's write stays",
     arguments: [("1", "2"), ("1", nil), (nil, "2")] as [(String?, String?)])
   func lateWrite(late: String?, newer: String?) async throws {
     let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
@@ -184,12 +184,15 @@ struct MirrorTests {
     }
     try await eventually { mirror.count == 3 }
     let revision = destination.revision
-    try await mirror.repairLateWrites()
-    #expect(destination.revision == revision)
+    #expect(try await mirror.repairLateWrites() == 0 && destination.revision == revision)
+
+    try await put(destination, "a", "theirs")
+    #expect(try await mirror.repairLateWrites(isLast: true) == 0)
+    #expect(try await contents(destination)["a"] == "theirs")
 
     try await member.recover()
     try #require(try await contents(destination)["a"] == late)
-    try await mirror.repairLateWrites(isLast: true)
+    #expect(try await mirror.repairLateWrites(isLast: true) == 1)
     #expect(try await contents(destination)["a"] == newer)
     #expect(mirror.count == 3)
   }

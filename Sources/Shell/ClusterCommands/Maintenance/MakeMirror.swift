@@ -17,8 +17,9 @@ extension Command {
       affected, and leases are not copied.
 
       If either cluster becomes unavailable, etch says so and waits. It stops when it notices that either was wiped
-      or restored; see `help shell` for the limits. A write that has timed out can still arrive later. If it may have
-      undone a newer change, etch writes that change again, but only while the mirror is running.
+      or restored; see `help shell` for the limits. A write that has timed out can still arrive later. If it has
+      undone a newer change, the running mirror writes that change again. Without permission to read the destination,
+      it does so for ten minutes after any write by another client, and may overwrite that client's value.
 
       With --rev, etch skips the initial copy and mirrors only the changes starting at that revision. When it ends, etch
       prints the command that resumes it. A new initial copy deletes nothing, so keys that were deleted in the meantime
@@ -44,7 +45,7 @@ extension Command {
     } catch {
       failure = error
     }
-    await checkDestinationAtEnd(of: mirror)
+    await checkDestinationAtEnd(of: mirror, for: invocation)
     await destination.close()
     try MirrorEnding(mirror: mirror, invocation: invocation).report(failure)
   }
@@ -96,7 +97,7 @@ private func runAndMonitor(_ mirror: Mirror, _ invocation: Invocation) async thr
       while true {
         try await Task.sleep(for: .seconds(5))
         try await mirror.checkDestination()
-        try await mirror.repairLateWrites()
+        try await repair(mirror, for: invocation)
       }
     }
     group.addTask {
@@ -111,16 +112,23 @@ private func runAndMonitor(_ mirror: Mirror, _ invocation: Invocation) async thr
   }
 }
 
+private func repair(_ mirror: Mirror, for invocation: Invocation, isLast: Bool = false) async throws {
+  let count = try await mirror.repairLateWrites(isLast: isLast)
+  if count > 0 {
+    invocation.note("wrote \(keyCount(count)) again, because a write that timed out may have arrived late")
+  }
+}
+
 /// Checks and repairs the destination a last time. The check clears the resume revision if the destination was wiped or
 /// restored.
-private func checkDestinationAtEnd(of mirror: Mirror) async {
+private func checkDestinationAtEnd(of mirror: Mirror, for invocation: Invocation) async {
   guard mirror.count > 0 else { return }
   // Use a new task, because the current task may have been cancelled.
   await Task {
     let timeout = Duration.seconds(1)
     try? await CommandTimeout.$current.withValue(timeout) {
       try await mirror.checkDestination()
-      await cancelling(at: .now + timeout) { _ = try? await mirror.repairLateWrites(isLast: true) }
+      await cancelling(at: .now + timeout) { try? await repair(mirror, for: invocation, isLast: true) }
     }
   }.value
 }

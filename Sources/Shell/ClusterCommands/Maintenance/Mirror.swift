@@ -100,15 +100,22 @@ final class Mirror: Sendable {
 
   /// Writes the keys again whose newest change may have been undone by a late write; see ``AbandonedWrites``.
   /// - Parameter isLast: whether the mirror is ending.
-  func repairLateWrites(isLast: Bool = false) async throws {
+  /// - Returns: the number of keys.
+  func repairLateWrites(isLast: Bool = false) async throws -> Int {
     try await abandonedWrites.withTurn { abandoned in
-      guard abandoned.canUndoNewerWrites, let revision = try? await destination.currentRevision() else { return }
-      var writer = makeWriter()
-      writer.keepsStepsTogether = false
       // Keep the old state until the repair is complete, because the mirror may be interrupted in the middle of it.
       var repaired = abandoned
-      try await write(repaired.takeRepairs(at: revision, isLast: isLast), by: &writer, recordingIn: &repaired)
+      guard abandoned.canUndoNewerWrites, let steps = try? await repaired.takeRepairs(on: destination, isLast: isLast)
+      else { return 0 }
+      var writer = makeWriter()
+      writer.keepsStepsTogether = false
+      do {
+        try await write(steps, by: &writer, recordingIn: &repaired)
+      } catch is ChangeWriter.Conflict {
+        return 0  // A key has changed again, so the next check reads it anew.
+      }
       abandoned = repaired
+      return steps.count
     }
   }
 
@@ -190,7 +197,7 @@ final class Mirror: Sendable {
     _ steps: [ChangeSet.Step], by writer: inout ChangeWriter, recordingIn abandoned: inout AbandonedWrites
   ) async throws {
     let firstRevision = progress.withLock { $0.destinationRevision }
-    let unknownCount = writer.unknownCount
+    var hadUnknownOutcome = false
     var knownRevision = firstRevision
     progress.withLock { $0.isWriting = true }
     defer { progress.withLock { ($0.isWriting, $0.confirmed) = (false, []) } }
@@ -198,8 +205,15 @@ final class Mirror: Sendable {
       try await retrying(hasAnswered: knownRevision > 0, reportingTo: destinationOutage) {
         // A retry skips the confirmed transactions, so first check that the destination has not lost them.
         knownRevision = try checkWrites(of: writer, follow: knownRevision)
-        for step in unconfirmed(among: steps) { try await writer.add(step) }
-        try await writer.flush()
+        let unknownCount = writer.unknownCount
+        do {
+          for step in unconfirmed(among: steps) { try await writer.add(step) }
+          try await writer.flush()
+        } catch let error as EtcdError where writer.unknownCount > unknownCount {
+          // Nothing is sent while the destination refuses connections, as during its restart.
+          if error.connectionProblem != .refused { hadUnknownOutcome = true }
+          throw error
+        }
       }
     } catch let error as EtcdError where error.code != .cancelled && !error.is(.destinationWentBack) {
       throw DestinationError(reason: error)
@@ -211,7 +225,7 @@ final class Mirror: Sendable {
     }
     abandoned.record(
       steps, after: firstRevision, createdRevisions: confirmed.count(where: Self.createsRevision),
-      hadUnknownOutcome: writer.unknownCount > unknownCount)
+      hadUnknownOutcome: hadUnknownOutcome)
   }
 
   /// Throws if a transaction since the last check found the destination at a revision below `knownRevision`. Otherwise
