@@ -6,6 +6,9 @@ public protocol PinnedFile: AnyObject, Sendable {
   /// Whether the file was removed, moved or replaced. False if the path can't be examined, such as without permission.
   var isDisplaced: Bool { get }
 
+  /// Whether the file has no name left, so that closing it frees its space.
+  var isDeleted: Bool { get }
+
   /// The space on the file's file system; nil if that is unlimited or unknown.
   var space: DiskSpace? { get }
 }

@@ -29,6 +29,11 @@ final class PosixPinnedFile: PinnedFile {
       writableBytes: Double(writableBlocks) * blockSize)
   }
 
+  var isDeleted: Bool {
+    var status = stat()
+    return fstat(descriptor, &status) == 0 && status.st_nlink == 0
+  }
+
   var isDisplaced: Bool {
     var device = dev_t()
     var inode = ino_t()

@@ -33,6 +33,8 @@ final class ObservedDisk: Disk {
 
     var isDisplaced: Bool { path == ObservedDisk.database && owner.state.withLock { $0.databaseVersion } != version }
 
+    var isDeleted: Bool { isDisplaced }
+
     var space: DiskSpace? {
       if owner.disk.capacity == .max { return nil }
       let free = Double(max(0, owner.disk.capacity - owner.disk.used))

@@ -89,6 +89,22 @@ import Testing
     #expect(output.status == 0 && output.text == "0 1 2\n", "\(output)")
   }
 
+  @Test("A database that is moved back lets old WAL files go again")
+  func databaseMovedBack() async throws {
+    let script = """
+      mount -o remount,size=900m disk
+      "$0" --data-dir disk/d --config-file five-wals.yaml -c 'repeat 200 put k --ignore-value' >/dev/null
+      serve $2
+      leave 15000000
+      mv disk/d/member/snap/db disk/moved
+      until grep -q 'run `snapshot save` before' log; do sleep 0.1; done
+      mv disk/moved disk/d/member/snap/db
+      while [ "$(sequences)" = '0 1 2' ]; do sleep 0.1; done
+      """
+    let output = try await run(script, "\(FreePort.pick())")
+    #expect(output.status == 0, "\(output)")
+  }
+
   @Test("A deleted database is written again into its own space, while every WAL file stays", arguments: [false, true])
   func databaseReusesSpace(isRestored: Bool) async throws {
     let script = """

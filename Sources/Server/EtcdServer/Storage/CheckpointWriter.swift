@@ -120,8 +120,12 @@ final class CheckpointWriter: Sendable {
         metadata: ["snapshot-index": "\(checkpoint.position.index)", "took": .stringConvertible(took)])
       return nil
     case .failure(let error):
+      let consequence =
+        disk.isDataAtRisk
+        ? "the data may exist only in memory, so run `snapshot save` before you stop this member"
+        : "keeping the WAL until a checkpoint succeeds"
       logger.warning(
-        "failed to save checkpoint; keeping the WAL until a checkpoint succeeds",
+        "failed to save checkpoint; \(consequence)",
         metadata: ["error": "\(error.message)", "cause": "\(error.cause ?? "")", "remedy": "\(error.remedy ?? "")"])
       return error
     }

@@ -12,10 +12,12 @@ final class GuardedDisk: Disk {
     /// There has been no database file yet, or it can't be pinned.
     case unpinned
     case pinned(any PinnedFile)
-    /// The file was deleted or moved, and its pin has been closed.
+    /// The file was deleted, and its pin has been closed.
     case abandoned
 
     init(_ pin: (any PinnedFile)?) { self = pin.map(Self.pinned) ?? .unpinned }
+
+    var isDeleted: Bool { if case .pinned(let pin) = self { pin.isDeleted } else { false } }
 
     /// Nil if that is unknown.
     var isDisplaced: Bool? {
@@ -59,8 +61,11 @@ final class GuardedDisk: Disk {
   /// Whether the database file or the WAL is displaced, so that only a new checkpoint can save the data.
   var isDataAtRisk: Bool { isCheckpointDisplaced == true || displacedPin != nil }
 
-  /// Frees the space of a deleted database file, which stays occupied while the file is pinned. This is slow.
-  func closeDeletedCheckpoint() { if isCheckpointGone { setCheckpointFile(.abandoned) } }
+  /// Frees the space of a deleted database file, which stays occupied while the file is pinned. This is slow. A file
+  /// that was only moved stays pinned, so that it is recognised if it comes back.
+  func closeDeletedCheckpoint() {
+    if isCheckpointGone, checkpointFile.withLock({ $0 }).isDeleted { setCheckpointFile(.abandoned) }
+  }
 
   /// Whether a checkpoint may be written. This can be true even if the WAL is gone, since only a checkpoint can then
   /// save the data. But it must neither end up beside another node's WAL, nor replace a running restore's database.
