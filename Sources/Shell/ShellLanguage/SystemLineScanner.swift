@@ -16,8 +16,8 @@ public struct SystemLineScanner {
 
   /// The number of open quotes and parentheses.
   public var depth: Int { openings.count }
-  /// True within quotes or `${…}`, even in the command of `"$(…)"`.
-  public var isInQuotes: Bool { openings.contains { $0 != UInt8(ascii: "(") } }
+  /// True in the text of `${…}`, and within quotes, even in the command of `"$(…)"`.
+  public var isInQuotes: Bool { openings.last == UInt8(ascii: "{") || openings.contains { !"({".utf8.contains($0) } }
   /// True if the next byte is text, and not the syntax of a command.
   public var isInText: Bool { isEscaping || openings.last.map { $0 != UInt8(ascii: "(") } ?? false }
 

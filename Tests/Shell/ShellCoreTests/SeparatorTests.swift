@@ -89,8 +89,11 @@ struct SeparatorTests {
   }
 
   @Test(
-    "Strict mode excuses a piped block only if the block itself has 2>/dev/null",
-    arguments: [("{ true 2>/dev/null; false; }", 1), ("{ true; false; } 2>/dev/null", 0)])
+    "Strict mode finds a failure in a block or a default value, unless the piped command itself has 2>/dev/null",
+    arguments: [
+      ("echo ${none:-$(false | cat)}", 1), ("echo ${none:-$(echo a | cat)|b}", 0), ("{ true 2>/dev/null; false; }", 1),
+      ("{ true; false; } 2>/dev/null", 0),
+    ])
   func silenced(block: String, status: Int32) async throws {
     #expect(try await run(":set strict on\nlet v = !\(block) | cat").0.status == status)
   }

@@ -40,9 +40,11 @@ struct SystemLineOutline: Sendable {
         let isArithmetic = previousByte == UInt8(ascii: "$") && bytes[index...].starts(with: "((".utf8)
         if isArithmetic { arithmeticDepth = scanner.depth + 1 } else { isUnsupported = true }
       }
-      let isQuoted = scanner.isEscaping || scanner.isInQuotes
+      let isEscaped = scanner.isEscaping
+      let wasInQuotes = scanner.isInQuotes
       scanner.read(byte)
-      if isQuoted {
+      // The parentheses of `${NAME:-$(…)}` lead out of quotes and back, and belong to the command.
+      if isEscaped || (wasInQuotes && scanner.isInQuotes) {
         continue
       } else if byte == UInt8(ascii: "#"), RequestLine.isBlank(previousByte) {  // A comment ends the line.
         return
