@@ -35,7 +35,14 @@ extension Invocation {
   var feedsPager: Bool { typedPipeProgram.map(Self.pagers.contains) ?? false }
 
   /// True if a typed pipe begins with a pager or a search, whose results a person usually reads.
-  package var feedsPagerOrSearch: Bool { feedsPager || typedPipeProgram.map(Self.searchTools.contains) == true }
+  /// That excludes `| grep … | jq`, which needs the values by themselves.
+  package var feedsPagerOrSearch: Bool {
+    guard typedPipeProgram.map(Self.searchTools.contains) == true, let text = typedPipeline?.text else {
+      return feedsPager
+    }
+    let programs = text.split(separator: "|").compactMap { $0.split(whereSeparator: \.isWhitespace).first }
+    return !programs.contains { Self.jsonTools.contains(String($0)) }
+  }
 
   /// A value without line breaks.
   package func singleLine(of value: Data) -> String {

@@ -60,7 +60,7 @@ extension Session {
     guard commands.allSatisfy(\.isValid) else { return nil }
     // Keep the remedy that tells how the translation differs.
     if CommandSpelling.first(matching: line.statement.words)?.caveat != nil { return nil }
-    let lines = commands.flatMap(\.onePerName)
+    let lines = commands.flatMap(\.onePerName).map(\.withoutNameOrder)
     // A different spelling only helps if the line failed to parse or had bad arguments.
     let isMisspelled = (try? line.command.get()) == nil || error.status == ExitStatus.badArguments
     let isAccepted = lines.allSatisfy { statement in
@@ -68,6 +68,16 @@ extension Session {
       return (try? Guards(of: self).checkAllowed(line.command.get())) != nil
     }
     return isMisspelled && isAccepted && lines != [line.statement] ? lines.map(\.text) : nil
+  }
+}
+
+extension Statement {
+  /// The statement without the prompt's translation of `ls -1`, as a script has no columns to turn off.
+  fileprivate var withoutNameOrder: Statement {
+    var words = commandWords
+    guard let range = words.map(\.text).firstRange(of: ["--order", "name"]) else { return self }
+    words.removeSubrange(range)
+    return replacingCommand(with: words)
   }
 }
 
