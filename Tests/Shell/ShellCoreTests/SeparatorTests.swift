@@ -80,6 +80,7 @@ struct SeparatorTests {
       (#""$(echo '[[' | grep -cE "a|.")""#, "1"), (#""$((1+1)) $(echo "a|b")""#, "2 a|b"),
       ("$((1|2)) $(((1)|4))", "3 5"),
       (#""$(case a in a) echo "y|z";; esac)""#, "y|z"), (#""$(echo "a|b")""#, "a|b"), ("`echo a | tr a b`", "b"),
+      ("${none:-$((4|2))}", "6"),
       (#""`echo "a|b"`""#, "a|b"), (#""${none:-"a|b"}""#, "a|b"), ("$((1)) ${none:-'}'|b}", "1 }|b"),
       (#""${none:-it's}""#, "it's"),
     ])

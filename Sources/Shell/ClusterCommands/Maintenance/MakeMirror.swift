@@ -17,9 +17,10 @@ extension Command {
       affected, and leases are not copied.
 
       If either cluster becomes unavailable, etch says so and waits. It stops when it notices that either was wiped
-      or restored; see `help shell` for the limits. A write that has timed out can still arrive later. If it has
-      undone a newer change, the running mirror writes that change again. Without permission to read the destination,
-      it does so for ten minutes after any write by another client, and may overwrite that client's value.
+      or restored; see `help shell` for the limits. A write that has timed out can still arrive later. If a key
+      returns to what that write would leave, the running mirror writes the newer change again, even if another client
+      has reverted the key. Without permission to read the destination, it rewrites such keys after any write by another
+      client, for ten minutes.
 
       With --rev, etch skips the initial copy and mirrors only the changes starting at that revision. When it ends, etch
       prints the command that resumes it. A new initial copy deletes nothing, so keys that were deleted in the meantime

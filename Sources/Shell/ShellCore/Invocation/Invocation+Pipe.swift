@@ -41,7 +41,7 @@ extension Invocation {
       return feedsPager
     }
     let programs = text.split(separator: "|").compactMap { $0.split(whereSeparator: \.isWhitespace).first }
-    return !programs.contains { Self.jsonTools.contains(String($0)) }
+    return !programs.contains { Self.jsonTools.contains(String($0.split(separator: "/").last ?? "")) }
   }
 
   /// A value without line breaks.

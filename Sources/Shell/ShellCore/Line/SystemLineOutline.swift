@@ -36,9 +36,12 @@ struct SystemLineOutline: Sendable {
     for (index, byte) in bytes.enumerated() {
       let previousByte = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
       if let depth = arithmeticDepth, scanner.depth < depth { arithmeticDepth = nil }
-      if !scanner.isInText, arithmeticDepth == nil, unsupportedStarts.contains(index) {
-        let isArithmetic = previousByte == UInt8(ascii: "$") && bytes[index...].starts(with: "((".utf8)
-        if isArithmetic { arithmeticDepth = scanner.depth + 1 } else { isUnsupported = true }
+      if arithmeticDepth == nil, unsupportedStarts.contains(index) {
+        if previousByte == UInt8(ascii: "$"), bytes[index...].starts(with: "((".utf8) {
+          arithmeticDepth = scanner.depth + 1
+        } else if !scanner.isInText {
+          isUnsupported = true
+        }
       }
       let isEscaped = scanner.isEscaping
       let wasInQuotes = scanner.isInQuotes

@@ -75,7 +75,9 @@ extension Statement {
   /// The statement without the prompt's translation of `ls -1`, as a script has no columns to turn off.
   fileprivate var withoutNameOrder: Statement {
     var words = commandWords
-    guard let range = words.map(\.text).firstRange(of: ["--order", "name"]) else { return self }
+    guard words.first?.text == "ls", let range = words.map(\.text).firstRange(of: ["--order", "name"]) else {
+      return self
+    }
     words.removeSubrange(range)
     return replacingCommand(with: words)
   }
