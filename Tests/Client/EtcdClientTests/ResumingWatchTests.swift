@@ -31,6 +31,20 @@ import Testing
     }
   }
 
+  /// Waits for the request, because a client repeats a call that has ended before its request was sent.
+  private final class StoppingWatch: CallReceiver {
+    private let call: ServerCall
+
+    init(_ call: ServerCall) { self.call = call }
+
+    func received(_ message: ByteBuffer) {
+      call.send(WatchResponse.with { $0.created = true }.encoded())
+      call.finish(GRPCStatus(.unavailable, EtcdError.stopped.message))
+    }
+
+    func receivedEnd() {}
+  }
+
   /// Ends its first watch after creating it, refuses the second like a learner of etcd 3.6, and holds later ones.
   private final class Members: CallRouter, HTTPRouter {
     let watchCount = Atomic(0)
@@ -41,9 +55,7 @@ import Testing
     func open(_ call: ServerCall) -> (any CallReceiver)? {
       guard call.path == RPCs.watch.path else { return Responder(call) }
       switch watchCount.add(1, ordering: .relaxed).newValue {
-      case 1:
-        call.send(WatchResponse.with { $0.created = true }.encoded())
-        call.finish(GRPCStatus(.unavailable, EtcdError.stopped.message))
+      case 1: return StoppingWatch(call)
       case 2: call.finish(GRPCStatus(.failedPrecondition, EtcdError.notSupportedForLearner.message))
       default: break
       }
