@@ -155,7 +155,7 @@ struct RunbookTests {
   @Test(
     "The error for a line of the prompt names lines that work in a script",
     arguments: [
-      ("ls -la /d", "a b"), ("ls -1 /d", "a b"), ("cat /d/a", "a b"), ("rm -rf /d", ""), ("rm /d/a /d/b", ""),
+      ("ls -la /d", "a b"), ("time ls -1 /d", "a b"), ("cat /d/a", "a b"), ("rm -rf /d", ""), ("rm /d/a /d/b", ""),
       ("del /d/a; put /d/c 1", "b c"),
       ("NAME=value", "a b"), ("cat /d/a | tr 1 2 | put /d/c", "a b c"),
     ])

@@ -75,10 +75,8 @@ extension Statement {
   /// The statement without the prompt's translation of `ls -1`, as a script has no columns to turn off.
   fileprivate var withoutNameOrder: Statement {
     var words = commandWords
-    guard words.first?.text == "ls", let range = words.map(\.text).firstRange(of: ["--order", "name"]) else {
-      return self
-    }
-    words.removeSubrange(range)
+    guard let range = words.map(\.text).firstRange(of: ["ls", "--order", "name"]) else { return self }
+    words.removeSubrange(range.dropFirst())
     return replacingCommand(with: words)
   }
 }
