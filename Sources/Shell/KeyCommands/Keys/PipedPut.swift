@@ -35,7 +35,7 @@ struct PipedPut {
     // Require that the key has not changed while the pipeline ran, unless the user has typed another condition.
     let revision = old?.modRevision ?? 0
     let condition = options.writeCondition ?? .modified(revision)
-    guard let refusal = try await options.send(request, when: condition, for: invocation) else { return }
+    guard let refusal = try await options.send(&request, when: condition, for: invocation) else { return }
     if (refusal.current?.modRevision ?? 0) == revision { throw refusal.error }
     throw ShellError(
       "\(invocation.words[0].shown) was changed while the pipeline ran, so nothing was written",

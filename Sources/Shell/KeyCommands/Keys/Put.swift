@@ -36,8 +36,8 @@ extension Command {
     plainWrite: batchedPut, options: PutOptions.self
   ) { options, invocation in
     if invocation.inner != nil { return try await PipedPut(options: options, invocation: invocation).run() }
-    let request = try await options.request(for: invocation)
-    if let refusal = try await options.send(request, when: options.writeCondition, for: invocation) {
+    var request = try await options.request(for: invocation)
+    if let refusal = try await options.send(&request, when: options.writeCondition, for: invocation) {
       throw refusal.error
     }
   }
@@ -54,10 +54,9 @@ extension Command {
 extension PutOptions {
   /// Sends the put, and prints its result. If the condition doesn't hold, returns the key's state and the error.
   @inline(__always)  // Spares each of a script's puts an async call.
-  func send(_ request: PutRequest, when writeCondition: WriteCondition?, for invocation: Invocation) async throws
+  func send(_ request: inout PutRequest, when writeCondition: WriteCondition?, for invocation: Invocation) async throws
     -> (current: KeyValue?, error: ShellError)?
   {
-    var request = request
     let isTyped = invocation.isTypedAtPrompt
     // The prompt says what has changed, so it needs the previous value.
     if isTyped, !invocation[DryRun.flag] { request.prevKv = true }

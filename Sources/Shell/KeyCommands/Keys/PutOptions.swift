@@ -59,8 +59,9 @@ struct PutOptions: CommandOptions {
     var request = requestWithoutValue(for: invocation)
     if invocation.words.count > 1 {
       request.value = invocation.words[1].data
-      if invocation.words[1].origin == .variable { try invocation.warnIfRecord(request.value, of: request.key) }
-      if !invocation.words[1].valueParts.isEmpty { invocation.traceWrite(of: invocation.words[1], to: request.key) }
+      let origin = invocation.words[1].origin  // A word that a variable has filled is never bare.
+      if origin == .variable { try invocation.warnIfRecord(request.value, of: request.key) }
+      if origin != .bare { invocation.traceWrite(of: invocation.words[1], to: request.key) }
     } else if !ignoresValue {
       request.value = try await invocation.valueFromInput()
       try invocation.warnIfRecord(request.value, of: request.key)
