@@ -55,7 +55,7 @@ let package = Package(
     layer(
       "Storage",
       .target(name: "DiskIO", dependencies: ["Platform", "CPlatform"]),
-      .target(name: "WAL", dependencies: ["Platform", "DiskIO", "ProtobufWire"]),
+      .target(name: "WAL", dependencies: ["Platform", "GoText", "DiskIO", "ProtobufWire"]),
       .target(name: "BoltFile", dependencies: ["DiskIO", "Platform", crypto])
     ),
     layer(
@@ -63,7 +63,7 @@ let package = Package(
       .target(name: "EtcdAPI", dependencies: ["Essentials", "GoText", "ProtobufWire", protobuf], exclude: ["Protos"]),
       .target(
         name: "GRPCWire",
-        dependencies: ["Platform", nioCore, nioPosix, nioHTTP1, nioTLS, nioHPACK, nioSSL, protobuf]),
+        dependencies: ["Platform", "GoText", nioCore, nioPosix, nioHTTP1, nioTLS, nioHPACK, nioSSL, protobuf]),
       .target(
         name: "CBoringSSL", dependencies: [nioSSL],
         linkerSettings: [
@@ -74,14 +74,13 @@ let package = Package(
       .target(
         name: "TransportSecurity",
         dependencies: [
-          "Essentials", "Platform", "CBoringSSL", "GRPCWire", "EtcdAPI", "DiskIO", nioCore, nioPosix, nioSSL, asn1,
-          x509, crypto,
-          cryptoExtras, logging,
+          "Essentials", "Platform", "GoText", "CBoringSSL", "GRPCWire", "EtcdAPI", "DiskIO", nioCore, nioPosix, nioSSL,
+          asn1, x509, crypto, cryptoExtras, logging,
         ])
     ),
     layer(
       "State",
-      .target(name: "MVCC", dependencies: ["Platform", "ProtobufWire"]),
+      .target(name: "MVCC", dependencies: ["Essentials", "Platform", "ProtobufWire"]),
       .target(name: "AccessControl", dependencies: ["Essentials", "EtcdAPI"]),
       .target(
         name: "EtcdState",
@@ -134,8 +133,8 @@ let package = Package(
       .target(
         name: "EtcdClient",
         dependencies: [
-          "CPlatform", "Essentials", "Platform", "ProtobufWire", "TransportSecurity", "GRPCWire", "EtcdAPI", nioCore,
-          nioPosix, nioHTTP1, nioSSL, protobuf,
+          "CPlatform", "Essentials", "Platform", "GoText", "ProtobufWire", "TransportSecurity", "GRPCWire", "EtcdAPI",
+          nioCore, nioPosix, nioHTTP1, nioSSL, protobuf,
         ]),
       .target(
         name: "Diagnosis",

@@ -1,5 +1,6 @@
 import EtcdAPI
 import GRPCWire
+import GoText
 import NIOCore
 import Platform
 import TransportSecurity
@@ -53,7 +54,7 @@ extension EtcdError {
 
 extension IOError {
   /// The system's text for the error, such as `connection reset by peer`, without the name of the system call.
-  var plainReason: String { String(cString: strerror(errnoCode)).lowercased() }
+  var plainReason: String { SystemCalls.errorText(errnoCode).lowercased() }
 }
 
 private enum Remedy {
@@ -198,9 +199,7 @@ extension ConnectionFailure {
   }
 
   private static func quoted(_ bytes: [UInt8]) -> String {
-    let text = bytes.map { (0x20..<0x7f).contains($0) ? String(UnicodeScalar($0)) : "\\x" + hex($0) }
+    let text = bytes.map { (0x20..<0x7f).contains($0) ? String(UnicodeScalar($0)) : "\\x" + $0.hexadecimal(digits: 2) }
     return "\"\(text.joined())\""
   }
-
-  private static func hex(_ byte: UInt8) -> String { (byte < 16 ? "0" : "") + String(byte, radix: 16) }
 }

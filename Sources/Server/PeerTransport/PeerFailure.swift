@@ -31,7 +31,7 @@ struct PeerFailure: Error, Equatable, CustomStringConvertible {
         self.init("the name '\(error.host)' has no address")
       }
     case let error as IOError:
-      let text = String(cString: strerror(error.errnoCode)).lowercased()
+      let text = SystemCalls.errorText(error.errnoCode).lowercased()
       self.init(text, isConnectionRefused: error.errnoCode == ECONNREFUSED)
     case ChannelError.connectTimeout: self.init("the connection attempt timed out")
     case let refusal as CertificateRefusal:

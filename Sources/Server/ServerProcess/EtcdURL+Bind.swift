@@ -58,7 +58,7 @@ extension EtcdURL {
 
   /// Uses the words of Go's net package, as etcd does.
   private func refusal(_ error: IOError) -> EtcdError {
-    let reason = String(cString: strerror(error.errnoCode))
+    let reason = SystemCalls.errorText(error.errnoCode)
     return .refusal(
       "listen \(port == nil ? "unix" : "tcp") \(address): bind: \(reason.prefix(1).lowercased())\(reason.dropFirst())",
       remedy: remedy(error.errnoCode))

@@ -17,7 +17,7 @@ struct ServiceManager {
     #else
       let descriptor = socket(AF_UNIX, SOCK_DGRAM, 0)
     #endif
-    guard descriptor >= 0 else { return String(cString: strerror(errno)) }
+    guard descriptor >= 0 else { return SystemCalls.errorText() }
     defer { close(descriptor) }
     var address = sockaddr_un()
     address.sun_family = sa_family_t(AF_UNIX)
@@ -35,6 +35,6 @@ struct ServiceManager {
         Array(message.utf8).withUnsafeBytes { sendto(descriptor, $0.baseAddress, $0.count, 0, address, length) }
       }
     }
-    return sent < 0 ? String(cString: strerror(errno)) : nil
+    return sent < 0 ? SystemCalls.errorText() : nil
   }
 }

@@ -1,4 +1,5 @@
 import Essentials
+import GoText
 import ShellOutput
 import ShellTerminal
 
@@ -38,14 +39,9 @@ struct Document: Sendable, Equatable {
     guard let bytes else { return text[line] }
     let start = line * bytesPerLine
     let part = bytes.dropFirst(start).prefix(bytesPerLine)
-    let codes = part.map { Self.hex(Int($0), digits: 2) + " " }.joined()
+    let codes = part.map { $0.hexadecimal(digits: 2) + " " }.joined()
     let characters = part.map { (0x20..<0x7f).contains($0) ? String(Unicode.Scalar($0)) : "." }.joined()
     let padding = String(repeating: " ", count: (bytesPerLine - part.count) * 3)
-    return "\(Self.hex(start, digits: 6))  \(codes)\(padding)\(characters)"
-  }
-
-  private static func hex(_ number: Int, digits: Int) -> String {
-    let text = String(number, radix: 16)
-    return String(repeating: "0", count: max(0, digits - text.count)) + text
+    return "\(start.hexadecimal(digits: 6))  \(codes)\(padding)\(characters)"
   }
 }

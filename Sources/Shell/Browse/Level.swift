@@ -98,13 +98,5 @@ struct Level: Sendable, Equatable {
 
 extension [Data] {
   /// The index of a key in a sorted list, or the index at which it would be inserted.
-  func sortedPosition(of key: Data) -> Int {
-    var low = 0
-    var high = count
-    while low < high {
-      let middle = (low + high) / 2
-      if self[middle].lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }
-    }
-    return low
-  }
+  func sortedPosition(of key: Data) -> Int { leadingCount { $0.lexicographicallyPrecedes(key) } }
 }

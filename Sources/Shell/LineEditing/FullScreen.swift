@@ -33,8 +33,8 @@ public final class FullScreen: Sendable {
   private static let entering = "\u{1b}[?1049h\u{1b}[?2004h\u{1b}[?25l\u{1b}[?7l\u{1b}[H\u{1b}[2J"
   static let leaving: StaticString = "\u{1b}[0m\u{1b}[?7h\u{1b}[?25h\u{1b}[?2004l\u{1b}[?1049l"
 
-  private let input: Int32
-  private let output: Int32
+  private let input = STDIN_FILENO
+  private let output = STDOUT_FILENO
   private let report: @Sendable (Event) -> Void
   private let state = Mutex(State())
   private let messages: WakeUpPipe
@@ -43,15 +43,11 @@ public final class FullScreen: Sendable {
   private let signals: [SignalWatch]
 
   /// - Parameter report: called on a thread of its own, one event at a time.
-  public init(
-    input: Int32 = 0, output: Int32 = 1, report: @escaping @Sendable (Event) -> Void
-  ) throws(LineEditor.Failure) {
+  public init(report: @escaping @Sendable (Event) -> Void) throws(LineEditor.Failure) {
     let messages = try WakeUpPipe()
     threadExit = try WakeUpPipe()
     thread = try LineEditor.reserveThread()
     self.messages = messages
-    self.input = input
-    self.output = output
     self.report = report
     CharacterSet.prepare()
     signals = [(SIGWINCH, Message.resized), (SIGCONT, .continued)].map { number, message in

@@ -142,7 +142,7 @@ package final class InputFile: Sendable {
         var length = 0
         repeat { length = read(descriptor, buffer.baseAddress!, buffer.count) } while length < 0 && waitToRetry()
         if length < 0 {
-          failure = ShellError("cannot read \(name): \(String(cString: strerror(errno)))", status: ExitStatus.io)
+          failure = ShellError("cannot read \(name): \(SystemCalls.errorText())", status: ExitStatus.io)
         }
         count = max(0, length)
       }

@@ -35,7 +35,7 @@ extension ScriptReader {
 }
 
 package func cannotRead(_ path: String, _ error: Int32 = errno) -> ShellError {
-  ShellError("cannot read \(path): \(String(cString: strerror(error)))", status: ExitStatus.io)
+  ShellError("cannot read \(path): \(SystemCalls.errorText(error))", status: ExitStatus.io)
 }
 
 /// - Returns: the file's descriptor.

@@ -1,3 +1,4 @@
+import GoText
 import JSONSyntax
 
 /// Escapes or validates the values of variables that are inserted into JSON, so that they can't alter its structure.
@@ -29,7 +30,7 @@ struct JSONFiller {
     case UInt8(ascii: "\""), UInt8(ascii: "\\"): [UInt8(ascii: "\\"), byte]
     case UInt8(ascii: "\n"): Array("\\n".utf8)
     case UInt8(ascii: "\t"): Array("\\t".utf8)
-    case ..<0x20: Array("\\u00\(byte < 0x10 ? "0" : "")\(String(byte, radix: 16))".utf8)
+    case ..<0x20: Array("\\u\(byte.hexadecimal(digits: 4))".utf8)
     default: [byte]
     }
   }

@@ -90,14 +90,14 @@ public enum Quoting {
     var result = ""
     for piece in UTF8Pieces(bytes) {
       switch piece {
-      case .invalid(let byte): result += "\\x" + hex(byte)
+      case .invalid(let byte): result += "\\x" + byte.hexadecimal(digits: 2)
       case .scalar("\\"): result += "\\\\"
       case .scalar("'"): result += "\\'"
       case .scalar("\n"): result += "\\n"
       case .scalar("\t"): result += "\\t"
       case .scalar("\r"): result += "\\r"
       case .scalar(let scalar) where scalar.isPrintable: result.unicodeScalars.append(scalar)
-      case .scalar(let scalar): for byte in String(scalar).utf8 { result += "\\x" + hex(byte) }
+      case .scalar(let scalar): for byte in String(scalar).utf8 { result += "\\x" + byte.hexadecimal(digits: 2) }
       }
     }
     return result
@@ -106,11 +106,6 @@ public enum Quoting {
   /// True if the text begins with a bracket that it doesn't close: what follows might be taken for the rest of JSON.
   private static func opensJSON(_ text: String) -> Bool {
     JSONExtent.begins(with: text.utf8.first) && JSONExtent.closing(in: Array(text.utf8), from: 0) == nil
-  }
-
-  private static func hex(_ byte: UInt8) -> String {
-    let text = String(byte, radix: 16)
-    return text.count == 1 ? "0" + text : text
   }
 
   /// The characters that end or change a word without quotes.

@@ -17,9 +17,9 @@ extension Word {
         remedy: "did you mean \(plainFlag)? To keep the argument as typed, quote it", at: self)
     }
     guard lookalike.isPrintable else {
-      let code = String(lookalike.value, radix: 16, uppercase: true)
+      let code = lookalike.value.hexadecimal(digits: 4, uppercase: true)
       throw .badArguments(
-        "found a non-ASCII space (U+\(String(repeating: "0", count: max(0, 4 - code.count)) + code)) in \(shown)",
+        "found a non-ASCII space (U+\(code)) in \(shown)",
         remedy: "use an ordinary space, or quote the argument to keep it as typed", at: self)
     }
     throw .badArguments(

@@ -18,7 +18,7 @@ extension [UInt8] {
       case .invalid(let byte): escaped += "\\x\(String(byte, radix: 16))".utf8
       // The C0 and C1 control characters are all below U+00A0.
       case .scalar(let scalar) where scalar.value < 0xa0 && !UInt8(scalar.value).isPlain:
-        escaped += "\\u00\(scalar.value < 16 ? "0" : "")\(String(scalar.value, radix: 16))".utf8
+        escaped += "\\u\(scalar.value.hexadecimal(digits: 4))".utf8
       case .scalar(let scalar): escaped += scalar.utf8
       }
     }

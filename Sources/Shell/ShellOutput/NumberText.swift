@@ -1,8 +1,7 @@
+import GoText
+
 /// `%016x`: a lease ID as etcdctl prints and reads it.
-public func leaseText(_ id: Int64) -> String {
-  let digits = String(UInt64(bitPattern: id), radix: 16)
-  return String(repeating: "0", count: 16 - digits.count) + digits
-}
+public func leaseText(_ id: Int64) -> String { UInt64(bitPattern: id).hexadecimal(digits: 16) }
 
 /// `%16x`: a member ID as etcdctl prints it in sentences, padded with spaces.
 func paddedMemberText(_ id: UInt64) -> String {

@@ -1,3 +1,5 @@
+import Essentials
+
 extension Array {
   /// Adds an element to a sorted array. Equal elements end up in the order that Go's `append` and `sort.Sort` give
   /// them since Go 1.24.

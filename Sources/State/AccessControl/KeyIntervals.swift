@@ -73,15 +73,3 @@ public struct KeyIntervals: Sendable {
     }
   }
 }
-
-extension Array {
-  /// Counts the leading elements that satisfy a predicate, by binary search. No later element may satisfy it.
-  func leadingCount(where predicate: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if predicate(self[middle]) { low = middle + 1 } else { high = middle }
-    }
-    return low
-  }
-}

@@ -116,7 +116,8 @@ extension RecordTree {
 // MARK: Finding elements
 
 extension RecordTree {
-  /// The index of the node's first element at or after the position.
+  /// The index of the node's first element at or after the position. Unlike `leadingCount`, it stops at an exact match,
+  /// which saves every read and write a comparison of keys at each level.
   @inline(__always)
   static func lowerBound(_ node: RecordNode, _ position: Order.Position) -> (index: Int, isExact: Bool) {
     node.firsts.withUnsafeBufferPointer { firsts in

@@ -1,3 +1,5 @@
+import Essentials
+
 /// Finds the watches that match a key. The cost of a write doesn't depend on the number of watches on other keys:
 ///
 ///     one key         looked up by the key
@@ -48,12 +50,7 @@ struct WatchIndex: Sendable {
 
   /// The index of the first element of `ids` that is at least `id`.
   private static func position(of id: WatchTable.ID, in ids: [WatchTable.ID]) -> Int {
-    var (low, high) = (0, ids.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if ids[middle] < id { low = middle + 1 } else { high = middle }
-    }
-    return low
+    ids.leadingCount { $0 < id }
   }
 
   /// The watches whose ranges contain the key, with one group for each range.

@@ -56,7 +56,7 @@ public struct DiskError: Error, Sendable, Equatable {
       case EBUSY where operation == .replace: .mountPoint
       default: .other
       }
-    self.init(operation, path, reason, systemText: String(cString: strerror(number)))
+    self.init(operation, path, reason, systemText: SystemCalls.errorText(number))
   }
 
   init(_ path: String, exceeds limit: SizeLimit) {

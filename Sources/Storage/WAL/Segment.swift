@@ -1,3 +1,5 @@
+import GoText
+
 /// A segment's position in the log, which is also its file name: `0000000000000002-00000000000000c8.wal` is the third
 /// segment, and its first entry has index 200 or more.
 struct Segment: Equatable {
@@ -24,8 +26,5 @@ struct Segment: Equatable {
 
 extension UInt64 {
   /// The number in the names of etcd's files: 16 hexadecimal digits, so that names sort like numbers.
-  public var paddedHex: String {
-    let digits = String(self, radix: 16)
-    return String(repeating: "0", count: 16 - digits.utf8.count) + digits
-  }
+  public var paddedHex: String { hexadecimal(digits: 16) }
 }

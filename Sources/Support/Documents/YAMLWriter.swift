@@ -1,4 +1,5 @@
 import Essentials
+import GoText
 
 extension Document {
   /// The document as YAML in kubectl's style, with a newline at its end. Long lines aren't folded, so that they can be
@@ -125,11 +126,10 @@ private struct YAMLWriter: ~Copyable {
   }
 
   private static func hexEscape(_ scalar: Unicode.Scalar) -> String {
-    let digits = "0000" + String(scalar.value, radix: 16, uppercase: true)
     switch scalar.value {
-    case ...0xff: return "x" + digits.suffix(2)
-    case ...0xffff: return "u" + digits.suffix(4)
-    default: return "U" + digits.suffix(8)
+    case ...0xff: "x" + scalar.value.hexadecimal(digits: 2, uppercase: true)
+    case ...0xffff: "u" + scalar.value.hexadecimal(digits: 4, uppercase: true)
+    default: "U" + scalar.value.hexadecimal(digits: 8, uppercase: true)
     }
   }
 

@@ -9,7 +9,7 @@ extension GoValue {
     var result = ""
     for piece in UTF8Pieces(bytes) {
       switch piece {
-      case .invalid(let byte): result += "\\x" + hexadecimal(UInt32(byte), width: 2)
+      case .invalid(let byte): result += "\\x" + byte.hexadecimal(digits: 2)
       case .scalar("\""): result += "\\\""
       case .scalar(let scalar): appendEscaped(scalar, to: &result)
       }
@@ -36,9 +36,9 @@ extension GoValue {
     case "\t": text += "\\t"
     case "\u{b}": text += "\\v"
     case _ where scalar.isPrintable: text.unicodeScalars.append(scalar)
-    case _ where scalar.value < 0x20: text += "\\x" + hexadecimal(scalar.value, width: 2)
-    case _ where scalar.value < 0x10000: text += "\\u" + hexadecimal(scalar.value, width: 4)
-    default: text += "\\U" + hexadecimal(scalar.value, width: 8)
+    case _ where scalar.value < 0x20: text += "\\x" + scalar.value.hexadecimal(digits: 2)
+    case _ where scalar.value < 0x10000: text += "\\u" + scalar.value.hexadecimal(digits: 4)
+    default: text += "\\U" + scalar.value.hexadecimal(digits: 8)
     }
   }
 
@@ -53,15 +53,10 @@ extension GoValue {
       case "\n": result += "\\n"
       case "\r": result += "\\r"
       case "\t": result += "\\t"
-      case "<", ">", "&", "\u{2028}", "\u{2029}", "\0"..<" ": result += "\\u" + hexadecimal(scalar.value, width: 4)
+      case "<", ">", "&", "\u{2028}", "\u{2029}", "\0"..<" ": result += "\\u" + scalar.value.hexadecimal(digits: 4)
       default: result.unicodeScalars.append(scalar)
       }
     }
     return result + "\""
-  }
-
-  private static func hexadecimal(_ value: UInt32, width: Int) -> String {
-    let digits = String(value, radix: 16)
-    return String(repeating: "0", count: width - digits.count) + digits
   }
 }

@@ -22,5 +22,5 @@ private func isPlain(_ byte: UInt8) -> Bool {
 
 private func escapedUnlessPlain(_ byte: UInt8) -> String {
   if isPlain(byte) { return String(Unicode.Scalar(byte)) }
-  return "\\x" + String(byte >> 4, radix: 16) + String(byte & 0x0f, radix: 16)
+  return "\\x" + byte.hexadecimal(digits: 2)
 }

@@ -1,3 +1,5 @@
+import GoText
+
 /// The status of a failed call; every call throws this type.
 public struct GRPCStatus: Error, Equatable, Sendable {
   /// gRPC's status codes, by number.
@@ -107,8 +109,7 @@ enum PercentEncoding {
       if isPlain(byte) {
         encoded.unicodeScalars.append(UnicodeScalar(byte))
       } else {
-        encoded += byte < 16 ? "%0" : "%"
-        encoded += String(byte, radix: 16, uppercase: true)
+        encoded += "%" + byte.hexadecimal(digits: 2, uppercase: true)
       }
     }
     return encoded

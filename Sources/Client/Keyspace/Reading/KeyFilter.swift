@@ -7,14 +7,11 @@ import EtcdAPI
 package struct KeyFilter: Sendable {
   /// Empty to select the whole range. The first that matches decides ``match(in:)``.
   package var patterns: [KeyPattern]
-  package var exclusions: [KeyPattern]
+  package var exclusions: [KeyPattern] = []
   /// Called with each key that would have been selected without the exclusions.
   package var didExclude: (@Sendable (Data) -> Void)?
 
-  package init(patterns: [KeyPattern] = [], exclusions: [KeyPattern] = []) {
-    self.patterns = patterns
-    self.exclusions = exclusions
-  }
+  package init(patterns: [KeyPattern] = []) { self.patterns = patterns }
 
   package var isEmpty: Bool { patterns.isEmpty && exclusions.isEmpty }
 

@@ -42,17 +42,7 @@ struct SortedKeys: Sendable {
 
   /// The position of a key, or where it belongs.
   private func position(of key: Data) -> (run: Int, offset: Int) {
-    /// Binary search for the first index whose element is not less than `key`.
-    func lowerBound(upTo end: Int, _ element: (Int) -> Data) -> Int {
-      var low = 0
-      var high = end
-      while low < high {
-        let middle = (low + high) / 2
-        if element(middle).lexicographicallyPrecedes(key) { low = middle + 1 } else { high = middle }
-      }
-      return low
-    }
-    let run = lowerBound(upTo: runs.count - 1) { runs[$0].last! }
-    return (run, lowerBound(upTo: runs[run].count) { runs[run][$0] })
+    let run = runs.dropLast().leadingCount { $0.last!.lexicographicallyPrecedes(key) }
+    return (run, runs[run].leadingCount { $0.lexicographicallyPrecedes(key) })
   }
 }

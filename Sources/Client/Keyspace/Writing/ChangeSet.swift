@@ -14,12 +14,9 @@ package struct ChangeSet: Sendable {
     /// True for a step at the end of a set that may be written only after all non-final steps have succeeded.
     package var isFinal = false
 
-    package init(
-      changes: [KeyChange] = [], conditions: [Compare] = [], lease: LeaseGrantRequest? = nil, remark: Remark? = nil
-    ) {
+    package init(changes: [KeyChange] = [], conditions: [Compare] = [], remark: Remark? = nil) {
       self.changes = changes
       self.conditions = conditions
-      self.lease = lease
       self.remark = remark
     }
 

@@ -5,6 +5,7 @@ import Dispatch
 import Essentials
 import EtcdAPI
 import EtcdState
+import GoText
 import MVCC
 import Synchronization
 
@@ -42,7 +43,7 @@ extension Checkpoint {
     var cause: String
 
     init(_ bucket: Bucket, _ key: some Sequence<UInt8>) {
-      let hexadecimal = key.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+      let hexadecimal = key.map { $0.hexadecimal(digits: 2) }.joined()
       cause = "bucket \(bucket.rawValue) contains an invalid record with the hexadecimal key \(hexadecimal)"
     }
   }

@@ -1,3 +1,4 @@
+import GoText
 import JSONSyntax
 
 /// The path and query of a request, parsed like Go's net/http.
@@ -57,7 +58,7 @@ struct RequestURL {
       if isASCIILetter || byte.isDigit || "-_.~$&+,/:;=@".unicodeScalars.contains(scalar) {
         text.unicodeScalars.append(scalar)
       } else {
-        text += "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
+        text += "%" + byte.hexadecimal(digits: 2, uppercase: true)
       }
     }
   }

@@ -1,3 +1,4 @@
+import Essentials
 import EtcdServer
 
 /// The users who wrote the revisions of a replayed WAL. Consecutive revisions of one user are stored once.
@@ -6,14 +7,8 @@ public struct RevisionWriters: Sendable {
 
   /// The user who wrote a revision; nil if the revision wasn't replayed, or its entry names no user.
   public func writer(of revision: Int64) -> String? {
-    var candidates = runs[...]
-    while !candidates.isEmpty {
-      let middle = candidates.startIndex + candidates.count / 2
-      let run = candidates[middle]
-      if (run.first...run.last).contains(revision) { return run.user }
-      candidates = revision < run.first ? candidates[..<middle] : candidates[(middle + 1)...]
-    }
-    return nil
+    let index = runs.leadingCount { $0.last < revision }
+    return index < runs.count && runs[index].first <= revision ? runs[index].user : nil
   }
 
   /// Records the user of the entry that created a revision. Revisions must ascend.

@@ -12,8 +12,8 @@ public struct SnapshotMembers {
   public private(set) var isOutdated = false
   private let removedIDs: Set<UInt64>
 
-  public init(ofFile path: String, on disk: any Disk = PosixDisk()) throws {
-    let file = try disk.open(path, .read)
+  public init(ofFile path: String) throws {
+    let file = try PosixDisk().open(path, .read)
     defer { file.close() }
     let reader = try BoltReader(file)
     let storedMembership = try Checkpoint.membership(reader)

@@ -144,9 +144,7 @@ struct JSONLine {
       case UInt8(ascii: "\n"): plain("\\n")
       case UInt8(ascii: "\r"): plain("\\r")
       case UInt8(ascii: "\t"): plain("\\t")
-      case ..<0x20, 0x7f:
-        let digits = String(byte, radix: 16)
-        plain("\\u00" + (digits.count < 2 ? "0" : "") + digits)
+      case ..<0x20, 0x7f: plain("\\u" + byte.hexadecimal(digits: 4))
       default: bytes.append(byte)
       }
     }

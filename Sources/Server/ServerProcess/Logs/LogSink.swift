@@ -29,7 +29,7 @@ final class LogSink: Sendable {
         case "stdout": Output(descriptor: STDOUT_FILENO)
         default: Output(descriptor: Self.openFile(name), path: name)
         }
-      if output.descriptor < 0 { throw .refusal("open \(name): \(String(cString: strerror(errno)))") }
+      if output.descriptor < 0 { throw .refusal("open \(name): \(SystemCalls.errorText())") }
       if !opened.contains(where: { $0.descriptor == output.descriptor }) { opened.append(output) }
     }
     outputs = Mutex(opened)

@@ -51,7 +51,7 @@ package struct OutputDevice {
   package func close() { _ = systemClose(descriptor) }
 
   private static func failure(_ path: String) -> ShellError {
-    ShellError("cannot write to \(path): \(String(cString: strerror(errno)))", status: ExitStatus.io)
+    ShellError("cannot write to \(path): \(SystemCalls.errorText())", status: ExitStatus.io)
   }
 }
 

@@ -4,18 +4,14 @@ import NIOCore
 public struct Peer: Sendable {
   public var address: SocketAddress?
   /// Whether the connection uses TLS.
-  public var isSecure: Bool
+  public var isSecure = false
   /// The client's certificate, if it sent one that was verified.
   public var certificate: Certificate?
   /// Identifies the connection among the ``OpenConnections``. The clients of a Unix socket have no address to tell them
   /// apart.
   public internal(set) var connectionID = 0
 
-  public init(address: SocketAddress? = nil, isSecure: Bool = false, certificate: Certificate? = nil) {
-    self.address = address
-    self.isSecure = isSecure
-    self.certificate = certificate
-  }
+  public init(address: SocketAddress? = nil) { self.address = address }
 
   public struct Certificate: Sendable, Equatable {
     /// The common name of the subject; empty if it has none.

@@ -1,4 +1,5 @@
 import Essentials
+import GoText
 import X509
 
 /// Go's rules for a chain of certificates.
@@ -11,7 +12,7 @@ struct ChainRules {
   func checkPresented(_ certificate: ParsedCertificate) throws(ChainProblem) {
     try checkWellFormed(certificate)
     guard let revocations, revocations.contains(certificate) else { return }
-    let serial = certificate.serial.drop { $0 == 0 }.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+    let serial = certificate.serial.drop { $0 == 0 }.map { $0.hexadecimal(digits: 2) }.joined()
     throw ChainProblem(certificate, "is revoked (serial \(serial))", remedy: replacementAdvice(certificate))
   }
 

@@ -47,7 +47,7 @@ struct LocalFileReader: HostFileReader {
     switch number {
     case ENOENT, ENOTDIR: .missing
     case EACCES, EPERM: .denied
-    default: .failed(reason: String(cString: strerror(number)))
+    default: .failed(reason: SystemCalls.errorText(number))
     }
   }
 
