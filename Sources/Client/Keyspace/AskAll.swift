@@ -31,7 +31,7 @@ func uncancelledOutcome<Answer: Sendable>(
 
 extension Array {
   /// The elements in order, in groups of at most `size`.
-  func chunks(of size: Int) -> [[Element]] {
+  package func chunks(of size: Int) -> [[Element]] {
     stride(from: 0, to: count, by: size).map { Array(self[$0..<Swift.min($0 + size, count)]) }
   }
 }

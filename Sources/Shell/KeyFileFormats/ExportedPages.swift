@@ -14,8 +14,9 @@ package struct ExportedPages {
   /// The warning to show if no keys are found, as the prefix may be mistyped. Nil if an empty export is allowed.
   private let noKeysWarning: String?
   private var pages: FilteredScan
-  /// The leases that have been written already.
-  private var writtenLeases: Set<Int64> = []
+  /// The leases that have been looked up already.
+  private var leaseExists: [Int64: Bool] = [:]
+  private var keysWithEndedLease = ChangeSet.Sample()
   private var hasNoKeysYet = true
   private var isAtEnd = false
   private var hasShownLeaseNote = false
@@ -71,6 +72,9 @@ package struct ExportedPages {
     guard let page = try await pages.next(valueBytes: KeyScan.printedBytes) else {
       isAtEnd = true
       if pages.count == 0, let noKeysWarning { try warn(noKeysWarning) }
+      if keysWithEndedLease.count > 0 {
+        note("the leases of these keys have ended, so after an import they would never expire: \(keysWithEndedLease.listed)")
+      }
       return nil
     }
     if format != .ndjson, !hasShownLeaseNote, let leased = page.first(where: { $0.lease != 0 }) {
@@ -113,19 +117,20 @@ package struct ExportedPages {
 
   private mutating func records(_ page: [KeyValue]) async throws(EtcdError) -> [UInt8] {
     var out = ByteWriter()
-    for lease in Set(page.lazy.map(\.lease).filter { $0 != 0 }).subtracting(writtenLeases).sorted() {
-      writtenLeases.insert(lease)
-      let ttl = try await etcd.grantedTTL(ofLease: lease)
+    let newLeases = Set(page.lazy.map(\.lease).filter { $0 != 0 }).filter { leaseExists[$0] == nil }
+    let ttls = try await etcd.grantedTTLs(ofLeases: newLeases)
+    for lease in newLeases.sorted() {
+      leaseExists[lease] = ttls[lease] != nil
       // Skip a lease that has ended since the exported revision, because its TTL is no longer known.
-      if ttl > 0 {
-        NDJSONForm().write(
-          .leaseGrant(
-            .with {
-              $0.id = lease
-              $0.ttl = ttl
-            }), to: &out)
-      }
+      guard let ttl = ttls[lease] else { continue }
+      NDJSONForm().write(
+        .leaseGrant(
+          .with {
+            $0.id = lease
+            $0.ttl = ttl
+          }), to: &out)
     }
+    for kv in page where kv.lease != 0 && leaseExists[kv.lease] == false { keysWithEndedLease.add(kv.key) }
     NDJSONForm().write(.range(.with { $0.kvs = page }), to: &out)
     return out.bytes
   }

@@ -6,27 +6,37 @@ extension Etcd {
     try await leases(try await leaseLeases(LeaseLeasesRequest()).leases.map(\.id))
   }
 
-  /// The time to live with which a lease was granted; 0 if it has ended.
-  package func grantedTTL(ofLease id: Int64) async throws(EtcdError) -> Int64 {
+  /// The times to live with which leases were granted, omitting those that have ended.
+  package func grantedTTLs(ofLeases ids: Set<Int64>) async throws(EtcdError) -> [Int64: Int64] {
     // kine keeps no leases. It stores a key's time to live in the place of a lease ID.
-    if isKine { return id }
-    return try await leaseTimeToLive(.with { $0.id = id }).grantedTtl
+    if isKine { return Dictionary(uniqueKeysWithValues: ids.filter { $0 > 0 }.map { ($0, $0) }) }
+    let ids = ids.sorted()
+    let ttls = try await requestForEachLease(ids) { id async throws(EtcdError) in
+      try await leaseTimeToLive(.with { $0.id = id }).grantedTtl
+    }
+    // Test the granted TTL, because the remaining TTL reaches 0 or less before the leader revokes the lease.
+    return Dictionary(uniqueKeysWithValues: zip(ids, ttls).filter { $1 > 0 })
   }
 
   /// Looks up leases by ID, omitting those that have expired.
   package func leases(_ ids: [Int64], withKeys: Bool = true) async throws(EtcdError) -> [LeaseTimeToLiveResponse] {
-    var leases: [LeaseTimeToLiveResponse] = []
-    // Limits the number of requests that the server gets at once.
-    for batch in ids.chunks(of: 64) {
-      let found = try await askAll(orFail: batch) { id async throws(EtcdError) in
-        try await leaseTimeToLive(
-          .with {
-            $0.id = id
-            $0.keys = withKeys
-          })
-      }
-      leases += found.filter { $0.ttl >= 0 }
+    let found = try await requestForEachLease(ids) { id async throws(EtcdError) in
+      try await leaseTimeToLive(
+        .with {
+          $0.id = id
+          $0.keys = withKeys
+        })
     }
-    return leases
+    return found.filter { $0.ttl >= 0 }
   }
+}
+
+/// Sends a request for each lease, because etcd has no request for several. Up to 64 share a round trip, which leaves
+/// room for other calls on a connection through nginx. Returns the responses in order.
+func requestForEachLease<Lease: Sendable, Response: Sendable>(
+  _ leases: [Lease], _ request: @escaping @Sendable (Lease) async throws(EtcdError) -> Response
+) async throws(EtcdError) -> [Response] {
+  var responses: [Response] = []
+  for batch in leases.chunks(of: 64) { responses += try await askAll(orFail: batch, request) }
+  return responses
 }

@@ -7,13 +7,18 @@ package struct LeaseCache {
 
   package init(etcd: any Etcd) { self.etcd = etcd }
 
+  /// Looks up the leases of several keys together, so that ``contains(_:)`` needn't wait for each.
+  package mutating func prefetch(_ leases: some Sequence<Int64>) async throws(EtcdError) {
+    let unknown = Set(leases.filter { $0 != 0 && known[$0] == nil })
+    if unknown.isEmpty { return }
+    let ttls = try await etcd.grantedTTLs(ofLeases: unknown)
+    for lease in unknown { known[lease] = ttls[lease] != nil }
+  }
+
   /// - Parameter lease: 0 stands for no lease, and always exists.
   package mutating func contains(_ lease: Int64) async throws(EtcdError) -> Bool {
-    if let isAlive = known[lease] { return isAlive }
-    // Test the granted TTL, because the remaining TTL reaches 0 or less before the leader revokes the lease.
-    let isAlive = try await etcd.grantedTTL(ofLease: lease) > 0
-    known[lease] = isAlive
-    return isAlive
+    if known[lease] == nil { try await prefetch([lease]) }
+    return known[lease] == true
   }
 
   /// Adds a lease that is about to be granted.

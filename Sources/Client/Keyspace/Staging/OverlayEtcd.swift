@@ -55,7 +55,11 @@ package final class OverlayEtcd: EtcdWrapper {
     case let request as LeaseRevokeRequest:
       response = try await withOverlay { overlay async throws(EtcdError) in try await overlay.revoke(request.id) }
     case let request as LeaseTimeToLiveRequest:
-      response = try await withOverlay { overlay async throws(EtcdError) in try await overlay.timeToLive(request) }
+      // Ask before taking the overlay, so that concurrent requests share a round trip.
+      let stored = try await base.leaseTimeToLive(.with { $0.id = request.id })
+      response = try await withOverlay { overlay async throws(EtcdError) in
+        try await overlay.timeToLive(request, stored: stored)
+      }
     case is LeaseLeasesRequest:
       response = try await withOverlay { overlay async throws(EtcdError) in try await overlay.allLeases() }
     default: return try await base.call(rpc, request, at: nil)

@@ -5,21 +5,31 @@ import EtcdAPI
 struct OverlayLeases: Sendable {
   /// The time to live of each lease that is known; nil for one that expired or was revoked.
   private var ttls: [Int64: Int64?] = [:]
-  private(set) var granted: [Int64] = []
+  private(set) var granted: Set<Int64> = []
+  /// The last ID that ``freeID(on:)`` returned.
+  private var lastFreeID: Int64 = 0
 
   mutating func ttl(of id: Int64, on base: any Etcd) async throws(EtcdError) -> Int64? {
-    if let known = ttls[id] { return known }
-    let found = try await base.leaseTimeToLive(.with { $0.id = id })
-    let ttl = found.ttl < 0 ? nil : found.grantedTtl
-    ttls[id] = .some(ttl)
-    return ttl
+    if ttls[id] == nil { remember(try await base.leaseTimeToLive(.with { $0.id = id }), of: id) }
+    return ttls[id] ?? nil
+  }
+
+  /// Records the store's response about a lease, unless the lease is known already.
+  mutating func remember(_ stored: LeaseTimeToLiveResponse, of id: Int64) {
+    if ttls[id] == nil { ttls[id] = .some(stored.grantedTtl > 0 ? stored.grantedTtl : nil) }
+  }
+
+  /// Counts up from 1, so that a dry run prints the same each time. etcd's own IDs are much larger.
+  mutating func freeID(on base: any Etcd) async throws(EtcdError) -> Int64 {
+    repeat { lastFreeID += 1 } while try await ttl(of: lastFreeID, on: base) != nil || granted.contains(lastFreeID)
+    return lastFreeID
   }
 
   func isGone(_ id: Int64) -> Bool { ttls[id] == .some(nil) }
 
   mutating func grant(_ id: Int64, for ttl: Int64) {
     ttls[id] = ttl
-    granted.append(id)
+    granted.insert(id)
   }
 
   mutating func revoke(_ id: Int64) { ttls[id] = .some(nil) }
@@ -27,11 +37,7 @@ struct OverlayLeases: Sendable {
 
 extension Overlay {
   mutating func grant(_ request: LeaseGrantRequest) async throws(EtcdError) -> LeaseGrantResponse {
-    var id = request.id
-    // Take the lowest free ID, so that a dry run prints the same each time. etcd's own IDs are much larger.
-    if id == 0 {
-      repeat { id += 1 } while try await leases.ttl(of: id, on: base) != nil || leases.granted.contains(id)
-    }
+    let id = request.id == 0 ? try await leases.freeID(on: base) : request.id
     if try await leases.ttl(of: id, on: base) != nil { throw .leaseExists }
     leases.grant(id, for: request.ttl)
     return .with {
@@ -49,8 +55,10 @@ extension Overlay {
     return .with { $0.header = header }
   }
 
-  mutating func timeToLive(_ request: LeaseTimeToLiveRequest) async throws(EtcdError) -> LeaseTimeToLiveResponse {
-    var response = try await base.leaseTimeToLive(.with { $0.id = request.id })
+  /// - Parameter stored: the store's response, without keys.
+  mutating func timeToLive(_ request: LeaseTimeToLiveRequest, stored: LeaseTimeToLiveResponse) async throws(EtcdError) -> LeaseTimeToLiveResponse {
+    leases.remember(stored, of: request.id)
+    var response = stored
     response.header.revision = header.revision
     if leases.isGone(request.id) {
       response.ttl = -1
@@ -65,7 +73,7 @@ extension Overlay {
 
   func allLeases() async throws(EtcdError) -> LeaseLeasesResponse {
     var response = try await base.leaseLeases(LeaseLeasesRequest())
-    response.leases += leases.granted.map { id in .with { $0.id = id } }
+    response.leases += leases.granted.sorted().map { id in .with { $0.id = id } }
     response.leases.removeAll { leases.isGone($0.id) }
     return response
   }

@@ -8,7 +8,7 @@ package struct ChangeSet: Sendable {
   package struct Step: Sendable {
     package var changes: [KeyChange] = []
     package var conditions: [Compare] = []
-    /// A lease to grant first.
+    /// A lease to grant before this step or a later one attaches a key to it.
     package var lease: LeaseGrantRequest?
     package var remark: Remark?
     /// True for a step at the end of a set that may be written only after all non-final steps have succeeded.
@@ -44,6 +44,11 @@ package struct ChangeSet: Sendable {
     package mutating func add(_ key: Data) {
       if count < Self.size { first.append(key) }
       count += 1
+    }
+
+    mutating func add(contentsOf other: Sample) {
+      first += other.first.prefix(Self.size - first.count)
+      count += other.count
     }
   }
 

@@ -37,6 +37,7 @@ package struct ChangeWriter: Sendable {
   private var pace = Pace()
   private var pending = Batch()
   private var pendingKeys = BatchKeys()
+  private var leases: RestoredLeases?  // Nil until a step needs one.
 
   private struct Batch {
     var steps: [ChangeSet.Step] = []
@@ -83,7 +84,10 @@ package struct ChangeWriter: Sendable {
   }
 
   package mutating func add(_ step: ChangeSet.Step) async throws {
-    if let lease = step.lease { _ = try await etcd.leaseGrant(lease) }
+    if let lease = step.lease {
+      leases = leases ?? RestoredLeases(on: etcd)
+      leases?.plan(lease)
+    }
     if step.changes.isEmpty { return }
     // Flush before a repeated key, because batches may overtake each other, and none may name a key twice.
     let isRepeated = step.changes.contains { pendingKeys.contains($0.key) }
@@ -114,6 +118,11 @@ package struct ChangeWriter: Sendable {
     }
   }
 
+  /// Stops renewing the leases that the steps had to grant. Call it also after a failure.
+  ///
+  /// - Returns: the written keys whose leases were not renewed in time.
+  package func stopRenewingLeases() -> ChangeSet.Sample { leases?.finish() ?? ChangeSet.Sample() }
+
   /// Removes and returns the batches to send concurrently. The very first is sent alone, to find the server's limits.
   private func takeBatches(from steps: inout ArraySlice<ChangeSet.Step>) -> [Batch] {
     var batches: [Batch] = []
@@ -136,6 +145,7 @@ package struct ChangeWriter: Sendable {
 
   /// - Returns: the steps of batches that were too large.
   private mutating func send(_ batches: [Batch]) async throws -> [ChangeSet.Step] {
+    try await leases?.grant(for: batches.flatMap(\.steps))
     try Task.checkCancellation()
     let start = ContinuousClock.now
     let size = batches.reduce(0) { $0 + $1.size }
@@ -174,6 +184,7 @@ package struct ChangeWriter: Sendable {
     writtenCount += batch.steps.count
     let known = revisions ?? revision...revision
     revisions = min(known.lowerBound, revision)...max(known.upperBound, revision)
+    leases?.didWrite(batch.steps)
     didWrite(batch.steps, revision)
   }
 }

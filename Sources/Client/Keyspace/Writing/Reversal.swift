@@ -74,9 +74,12 @@ package struct Reversal: Sendable {
       var leases = LeaseCache(etcd: etcd)
       var seen: KeySet = []
       let mayRepeatKeys = mayRepeatKeys
-      try await eachKey { written in
-        if mayRepeatKeys, !seen.insert(HashedKey(written.key)).inserted { return }
-        try await emit(try await step(for: written, &leases))
+      try await eachPageOfKeys { page in
+        try await leases.prefetch(page.compactMap(\.before?.lease))
+        for written in page {
+          if mayRepeatKeys, !seen.insert(HashedKey(written.key)).inserted { continue }
+          try await emit(try await step(for: written, &leases))
+        }
       }
     }
   }
@@ -88,7 +91,7 @@ package struct Reversal: Sendable {
 
   /// Visits the newest writes first. Within a revision, deleted keys come first, so that a partly undone move loses no
   /// key.
-  private func eachKey(_ visit: (WrittenKey) async throws -> Void) async throws {
+  private func eachPageOfKeys(_ visit: ([WrittenKey]) async throws -> Void) async throws {
     for batch in commits.chunks(of: RecordedWrite.concurrentReads) {
       let keysByCommit = try await askAll(orFail: batch) { commit async throws(EtcdError) -> [WrittenKey] in
         let deleted = try await read(commit.deletions.all, at: commit.revision, isPut: false)
@@ -98,13 +101,11 @@ package struct Reversal: Sendable {
         for range in commit.deletedRanges {
           try await eachPage(of: range, before: commit.revision) { page in
             let now = try await etcd.pairs(of: page.map(\.key))
-            for kv in page {
-              try await visit(
-                WrittenKey(key: kv.key, revision: commit.revision, isPut: false, before: kv, now: now[kv.key]))
-            }
+            try await visit(
+              page.map { WrittenKey(key: $0.key, revision: commit.revision, isPut: false, before: $0, now: now[$0.key]) })
           }
         }
-        for written in keys { try await visit(written) }
+        try await visit(keys)
       }
     }
   }

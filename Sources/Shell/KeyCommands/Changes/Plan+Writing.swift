@@ -34,9 +34,11 @@ extension Plan {
         }
         try await writer.flush()
       } catch {
+        stopRenewingLeases(of: writer)
         let cause = blaming(largest, ifTooLarge: error)
         throw await failure(cause, of: writer, done)
       }
+      stopRenewingLeases(of: writer)
 
       // Report no revisions for an atomic script or a dry run, which has written nothing yet.
       let revisions = invocation.session.settings.writes.isHeldBack ? nil : writer.revisions
@@ -46,6 +48,12 @@ extension Plan {
       await owners.report(for: invocation)
       return Outcome(summary: summary, revision: revisions?.upperBound)
     }
+  }
+
+  private func stopRenewingLeases(of writer: ChangeWriter) {
+    let overdue = writer.stopRenewingLeases()
+    guard overdue.count > 0, !invocation.session.settings.writes.isHeldBack else { return }
+    invocation.note("these keys have probably expired, because their leases could not be renewed in time: \(overdue.listed)")
   }
 
   private func informOfSplit(into revisions: ClosedRange<Int64>) {

@@ -48,6 +48,7 @@ extension Command {
         try invocation.keyRange(), invocation.filter, on: invocation.etcd, from: now, to: revision)
       var leases = LeaseCache(etcd: invocation.etcd)
       while let batch = try await comparison.next() {
+        try await leases.prefetch(batch.compactMap(\.new?.lease))
         for var change in batch {
           let isLeaseValid = try await leases.contains(change.new?.lease ?? 0)
           if !isLeaseValid { change.new?.lease = 0 }

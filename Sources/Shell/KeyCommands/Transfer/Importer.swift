@@ -94,6 +94,7 @@ struct Importer {
           try await lookup.prefetch(group.pages.flatMap { $0.keys.map(\.key) })
           for (page, leaseTTLs) in group.pages {
             let stored = try await lookup.pairs(of: page.map(\.key))
+            try await puts.leases.prefetch(page.lazy.map(\.lease))
             for kv in keys.isAscending ? page : Self.withRepetitionsLast(page) {
               try await take(try await puts.step(to: kv, replacing: stored[kv.key], leaseTTLs: leaseTTLs))
             }
@@ -221,8 +222,12 @@ struct Importer {
     }
     var puts = PutPlanner(on: invocation.etcd, layout, isGuarded: true, hasDistinctKeys: true)
     for _ in 0..<sameCount { try await take(ChangeSet.Step()) }  // An empty step counts as an unchanged key.
-    for change in changes {
-      try await take(try await puts.step(to: change.new!, replacing: change.old, leaseTTLs: keys.leaseTTLs))
+    // Look up the leases page by page, because one may end while earlier pages are written.
+    for page in changes.chunks(of: 1000) {
+      try await puts.leases.prefetch(page.lazy.map { $0.new!.lease })
+      for change in page {
+        try await take(try await puts.step(to: change.new!, replacing: change.old, leaseTTLs: keys.leaseTTLs))
+      }
     }
     // Delete last, so that an import that stops halfway leaves too many keys rather than too few.
     for deletion in deletions {
@@ -351,7 +356,7 @@ extension InputMeter {
 private struct PutPlanner {
   private let layout: MapLayout
   private let isGuarded: Bool
-  private var leases: LeaseCache
+  var leases: LeaseCache
   /// Maps each planned key's hash to the hash of its value and lease. Nil if the source is known not to repeat keys.
   private var planned: [Int: Int]?
   /// The stored keys that the import detaches from their leases.

@@ -77,11 +77,9 @@ struct StoredKeys: KeyPages {
   }
 
   private mutating func recordLeases(of page: [KeyValue]) async throws(EtcdError) {
-    for kv in page where !seenLeases.contains(kv.lease) {
-      seenLeases.insert(kv.lease)
-      let ttl = try await etcd.grantedTTL(ofLease: kv.lease)
-      if ttl > 0 { leaseTTLs[kv.lease] = ttl }
-    }
+    let newLeases = Set(page.lazy.map(\.lease)).subtracting(seenLeases)
+    seenLeases.formUnion(newLeases)
+    leaseTTLs.merge(try await etcd.grantedTTLs(ofLeases: newLeases)) { first, _ in first }
   }
 }
 
