@@ -31,7 +31,8 @@ package struct TransactionPreview: Sendable {
     let old = try await etcd.pairs(of: puts.map(\.key), at: revision)
     let written = puts.map { put in
       let value = put.ignoreValue ? old[put.key]?.value ?? Data() : put.value
-      return KeyChange(key: put.key, old: old[put.key], new: KeyValue(put.key, value, lease: put.lease))
+      let lease = put.ignoreLease ? old[put.key]?.lease ?? 0 : put.lease
+      return KeyChange(key: put.key, old: old[put.key], new: KeyValue(put.key, value, lease: lease))
     }
     changes = ChangeSet { [ranges] emit in
       for change in written { try await emit(ChangeSet.Step(changes: [change])) }
