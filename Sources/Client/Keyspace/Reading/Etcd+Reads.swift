@@ -31,10 +31,12 @@ extension Etcd {
 
   /// Reads those of `keys` that exist. Keys that are adjacent in the store are read with one range request.
   ///
-  /// - Parameter revision: 0 for the newest, which may change between the calls.
-  package func pairs(of keys: [Data], at revision: Int64 = 0) async throws(EtcdError) -> KeyMap<KeyValue> {
+  /// - Parameters:
+  ///   - revision: 0 for the newest, which may change between the calls.
+  ///   - areScattered: true if the keys are known to be far apart, so that looking for adjacent ones is a waste.
+  package func pairs(of keys: [Data], at revision: Int64 = 0, areScattered: Bool = false) async throws(EtcdError) -> KeyMap<KeyValue> {
     do throws(EtcdError) {
-      var (ranges, mayHaveOthers) = try await coveringRanges(of: keys, at: revision)
+      var (ranges, mayHaveOthers) = areScattered ? (keys.map { KeyRange(key: $0) }, false) : try await coveringRanges(of: keys, at: revision)
       var lookup = KeyLookup(on: self, at: revision, keepsRevision: false)
       if mayHaveOthers, ranges.count > KeyLookup.unscannedGroupMax {
         // The wanted keys are interleaved with others. Scanning all may cost less than a request for each range.
@@ -62,7 +64,7 @@ extension Etcd {
     // The read timed out, so retry it in smaller batches.
     var found: KeyMap<KeyValue> = [:]
     for batch in keys.chunks(of: max(1, keys.count / 16)) {
-      found.merge(try await pairs(of: batch, at: revision)) { first, _ in first }
+      found.merge(try await pairs(of: batch, at: revision, areScattered: areScattered)) { first, _ in first }
     }
     return found
   }

@@ -23,12 +23,13 @@ package struct PreviousValues: Sendable {
   /// Stops reading and throws ``TooLarge`` as soon as the limit is exceeded.
   init(of commits: [RecordedWrite.Commit], on etcd: any Etcd, limit: Int) async throws {
     try reserve(commits.reduce(0) { $0 + $1.puts.count + $1.deletions.count } * Self.keyOverhead, within: limit)
+    let reader = CommitReader(for: commits, on: etcd)
     for batch in commits.chunks(of: RecordedWrite.concurrentReads) {
       try Task.checkCancellation()
       let pairsByCommit = try await askAll(orFail: batch) { commit async throws(EtcdError) -> [KeyValue] in
         if let replaced = commit.replaced { return replaced }
-        let deleted = try await etcd.pairs(of: commit.deletions.all, at: commit.revision - 1)
-        let replaced = try await etcd.pairs(of: commit.puts.all, at: commit.revision - 1)
+        let deleted = try await reader.pairs(of: commit.deletions.all, at: commit.revision - 1)
+        let replaced = try await reader.pairs(of: commit.puts.all, at: commit.revision - 1)
         return Array(deleted.values) + replaced.values
       }
       for (commit, pairs) in zip(batch, pairsByCommit) {

@@ -36,6 +36,7 @@ package struct Reversal: Sendable {
   private let saved: [Int64: KeyMap<KeyValue>]  // The journal's copies of the previous values, by commit revision.
   private let journal: Journal
   private let etcd: any Etcd
+  private let reader: CommitReader
   private let isPartial: Bool
 
   /// - Parameter isPartial: leaves out keys that can't be restored, instead of throwing a ``Refusal``.
@@ -45,6 +46,7 @@ package struct Reversal: Sendable {
     saved = write.previousValues
     self.journal = journal
     self.etcd = etcd
+    reader = CommitReader(for: write.commits, on: etcd)
     self.isPartial = isPartial
     for commit in commits where write.isJoined {
       for key in commit.deletions.all { deletions[HashedKey(key), default: []].append(commit.revision) }
@@ -125,13 +127,13 @@ package struct Reversal: Sendable {
   /// The state of some keys just before a commit wrote them. The result may include the commit's other keys.
   private func pairs(of keys: [Data], before revision: Int64) async throws(EtcdError) -> KeyMap<KeyValue> {
     if let saved = saved[revision] { return saved }
-    return try await etcd.pairs(of: keys, at: revision - 1)
+    return try await reader.pairs(of: keys, at: revision - 1)
   }
 
   private func read(_ keys: [Data], at revision: Int64, isPut: Bool) async throws(EtcdError) -> [WrittenKey] {
     enum Side { case before, now }
     let sides = try await askAll(orFail: [Side.before, Side.now]) { side async throws(EtcdError) in
-      try await side == Side.before ? pairs(of: keys, before: revision) : etcd.pairs(of: keys)
+      try await side == Side.before ? pairs(of: keys, before: revision) : reader.pairs(of: keys)
     }
     let (before, now) = (sides[0], sides[1])
     return keys.map { WrittenKey(key: $0, revision: revision, isPut: isPut, before: before[$0], now: now[$0]) }

@@ -29,10 +29,13 @@ package struct RecordedWrite: Sendable {
     private var bytes: [UInt8] = []
     private(set) var count = 0
 
-    var all: [Data] {
+    var all: [Data] { prefix(count) }
+    var first: Data? { prefix(1).first }
+
+    private func prefix(_ limit: Int) -> [Data] {
       bytes.withUnsafeBytes { bytes in
         var end = 0
-        return (0..<count).map { _ in
+        return (0..<min(count, limit)).map { _ in
           let start = end + MemoryLayout<UInt32>.size
           end = start + Int(bytes.loadUnaligned(fromByteOffset: end, as: UInt32.self))
           return Data(bytes[start..<end])
