@@ -8,10 +8,12 @@ struct OverlaidRead: Sendable {
   let baseRevision: Int64
   /// The newest revision of the overlay.
   let revision: Int64
-  /// The overlay's keys in the range, in order.
+  /// The overlay's keys in the range. Like `hidden`, it may lack keys that sort beyond the request's limit.
   let own: [KeyValue]
   /// The store's keys that the overlay has replaced or deleted.
   let hidden: KeySet
+  /// How many more keys the whole range has than in the store.
+  let countChange: Int
 
   func run() async throws(EtcdError) -> RangeResponse {
     var read = request
@@ -30,9 +32,8 @@ struct OverlaidRead: Sendable {
     if fetchesValuesLater { read.keysOnly = true }
     var response = try await base.range(read)
     response.header.revision = revision
-    guard isOverlaid else { return response }
-    response.count += Int64(own.count - hidden.count)
-    if request.countOnly { return response }
+    response.count += Int64(countChange)
+    guard isOverlaid, !request.countOnly else { return response }
     var kvs = (response.kvs.filter { !hidden.contains($0.key) } + own.filter(isWithinBounds)).sorted(by: precedes)
     if request.limit > 0, kvs.count > request.limit {
       kvs = Array(kvs[..<Int(request.limit)])

@@ -23,6 +23,7 @@ struct Overlay: Sendable {
   private var writes: KeyMap<[Write]> = [:]
   /// The keys that were written.
   private(set) var keys = SortedKeys()
+  private var counts = KeyCounts()
   /// A cache of the store's keys at `start`. A nil value means that the key didn't exist.
   private var stored: KeyMap<KeyValue?> = [:]
   /// The ranges that were read, which must be unchanged when the writes are committed.
@@ -94,12 +95,44 @@ struct Overlay: Sendable {
     if request.key.isEmpty { throw .emptyKey }
     if request.revision > header.revision { throw .futureRevision }
     let revision = request.revision > 0 ? request.revision : .max
-    let own = revision <= start ? [] : keys[request.range]
-    try await load(own)
+    let shortList = revision == .max ? keysWithinLimit(of: request) : nil
+    let written = shortList ?? (revision <= start ? [] : keys[request.range])
+    // Count before loading, because the count loads all keys that were written since the last read together.
+    let knownCountChange = shortList == nil ? nil : try await countChange(in: request.range)
+    try await load(written)
+    let own = written.compactMap { pair(of: $0, at: revision) }
+    let hidden = KeySet(keys: written.filter { storedPair(of: $0) != nil })
     return OverlaidRead(
-      request: request, base: base, baseRevision: min(revision, start), revision: header.revision,
-      own: own.compactMap { pair(of: $0, at: revision) }, hidden: KeySet(keys: own.filter { storedPair(of: $0) != nil })
-    )
+      request: request, base: base, baseRevision: min(revision, start), revision: header.revision, own: own,
+      hidden: hidden, countChange: knownCountChange ?? own.count - hidden.count)
+  }
+
+  /// The written keys that can affect which keys a read of the newest revision returns. Nil if any in its range can.
+  private func keysWithinLimit(of request: RangeRequest) -> [Data]? {
+    if request.countOnly { return [] }
+    let bounds = [request.minModRevision, request.maxModRevision, request.minCreateRevision, request.maxCreateRevision]
+    guard request.limit > 0, request.sortTarget == .key, bounds.allSatisfy({ $0 == 0 }) else { return nil }
+    func first(of keys: some Sequence<Data>) -> [Data] {
+      var found: [Data] = []
+      var existingCount = 0
+      for key in keys {
+        found.append(key)
+        if writes[key]?.last?.kv != nil { existingCount += 1 }
+        if existingCount > request.limit { break }  // The key beyond the limit shows that there are more.
+      }
+      return found
+    }
+    let slices = keys.slices(in: request.range)
+    if request.sortOrder == .descend { return first(of: slices.reversed().lazy.flatMap { $0.reversed() }) }
+    return first(of: slices.joined())
+  }
+
+  /// How many more keys the range has now than in the store.
+  private mutating func countChange(in range: KeyRange) async throws(EtcdError) -> Int {
+    let unclassified = counts.unclassifiedKeys(in: range)
+    try await load(unclassified)
+    for key in unclassified { counts.classify(key, isStored: storedPair(of: key) != nil, exists: pair(of: key) != nil) }
+    return counts.change(in: range)
   }
 
   /// The last state of each key that was written, in order. The old side is known only for keys that were loaded.
@@ -175,6 +208,7 @@ struct Overlay: Sendable {
     let last = writes[key]?.last
     let revision = header.revision + 1
     if last == nil { keys.insert(key) }
+    counts.didWrite(key)
     var write = Write(revision: revision, kv: kv, wasDeleted: kv == nil || last?.wasDeleted == true)
     write.kv?.createRevision = last?.kv?.createRevision ?? revision
     write.kv?.modRevision = revision
@@ -197,6 +231,7 @@ struct Overlay: Sendable {
   }
 
   private mutating func undoLastWrite(_ key: Data) {
+    counts.didWrite(key)
     writes[key]?.removeLast()
     guard writes[key]?.isEmpty == true else { return }
     writes[key] = nil

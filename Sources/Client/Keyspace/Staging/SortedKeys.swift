@@ -9,33 +9,40 @@ struct SortedKeys: Sendable {
   var isEmpty: Bool { runs.isEmpty }
   var all: some Collection<Data> { runs.joined() }
 
-  subscript(range: KeyRange) -> [Data] {
+  subscript(range: KeyRange) -> [Data] { Array(slices(in: range).joined()) }
+
+  func count(in range: KeyRange) -> Int { slices(in: range).reduce(0) { $0 + $1.count } }
+
+  /// The keys in a range, without copying them.
+  func slices(in range: KeyRange) -> [ArraySlice<Data>] {
     guard !isEmpty else { return [] }
     var (run, offset) = position(of: range.key)
-    var found: [Data] = []
+    var found: [ArraySlice<Data>] = []
     while run < runs.count {
-      let matches = runs[run][offset...].prefix(while: range.contains)
-      found += matches
-      if matches.endIndex < runs[run].count { break }
+      let rest = runs[run][offset...]
+      let count = rest.last.map(range.contains) == true ? rest.count : rest.leadingCount(where: range.contains)
+      found.append(rest.prefix(count))
+      if count < rest.count { break }
       run += 1
       offset = 0
     }
     return found
   }
 
-  /// - Precondition: the key isn't in the set.
   mutating func insert(_ key: Data) {
     guard !isEmpty else { return runs = [[key]] }
     let (run, offset) = position(of: key)
+    if runs[run][offset...].first == key { return }
     runs[run].insert(key, at: offset)
     if runs[run].count > Self.runLengthMax {
       runs.replaceSubrange(run...run, with: runs[run].chunks(of: Self.runLengthMax / 2 + 1))
     }
   }
 
-  /// - Precondition: the key is in the set.
   mutating func remove(_ key: Data) {
+    guard !isEmpty else { return }
     let (run, offset) = position(of: key)
+    guard runs[run][offset...].first == key else { return }
     runs[run].remove(at: offset)
     if runs[run].isEmpty { runs.remove(at: run) }
   }
