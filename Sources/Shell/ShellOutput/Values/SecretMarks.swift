@@ -4,8 +4,8 @@ import ShellLanguage
 
 /// Tracks which keys a session has written secrets to (marks), and which keys it has copied values between (links).
 ///
-/// Links are followed only when a value is about to be shown, so a copy is hidden even if its source is marked later.
-/// For example, after `cp KEY OLD` and `put KEY $DB_PASSWORD`, the value of OLD is hidden too.
+/// A copy is hidden even if its source is marked later. For example, after `cp KEY OLD` and `put KEY $DB_PASSWORD`,
+/// the value of OLD is hidden too.
 package struct SecretMarks: Sendable {
   package typealias Key = [UInt8]
 
@@ -30,6 +30,7 @@ package struct SecretMarks: Sendable {
 
   private var marks: [Key: Mark] = [:]
   private var keyLinks: [Key: Sources] = [:]
+  private var inherited = InheritedMarks()
   private var emptySecretWrites: [Key: EmptySecretWrites] = [:]
   /// Links between whole prefixes, oldest first, for copies and moves with too many keys to link individually.
   private var prefixLinks: [(source: Key, target: Key, isCopy: Bool)] = []
@@ -47,6 +48,7 @@ package struct SecretMarks: Sendable {
     var mark = Mark(evidence: evidence, secrets: secrets)
     // If the key was marked differently before, it is unknown which secrets a value has, so hide the whole value.
     if let earlier = marks[key], earlier != mark { mark = Mark(evidence: max(evidence, earlier.evidence), secrets: []) }
+    if mark.evidence > self.evidence(at: key) { inherited.mark(key, on: mark.evidence) }
     marks[key] = mark
   }
 
@@ -71,7 +73,9 @@ package struct SecretMarks: Sendable {
 
   /// Records that the key's value came from the keys `sources`. `copy` is the new value, if it was copied unchanged.
   package mutating func link(_ key: Key, to sources: Set<Key>, copying copy: Data?) {
-    keyLinks[key, default: Sources()].keys.formUnion(sources.subtracting([key]))
+    let sources = sources.subtracting([key])
+    keyLinks[key, default: Sources()].keys.formUnion(sources)
+    for source in sources { inherited.link(key, to: source, markedOn: evidence(at: source)) }
     if let copy { keyLinks[key]?.copyFingerprint = copy.fingerprint() }
   }
 
@@ -95,6 +99,7 @@ package struct SecretMarks: Sendable {
   /// The evidence from the keys that the value came from: their marks and, across a prefix link, also their names.
   func inheritedEvidence(for value: Data, at key: some Collection<UInt8>) -> SecretEvidence {
     if keyLinks.isEmpty, prefixLinks.isEmpty { return .none }
+    if prefixLinks.isEmpty { return inherited.evidence(at: Array(key)) }
     let (sources, formerNames) = ancestors(of: Array(key))
     let fromNames = formerNames.map { Secrets.evidence(for: value, lostByRenaming: $0, to: key) }
     return (sources.map { evidence(at: $0) } + fromNames.filter(\.isCarried)).max() ?? .none
