@@ -17,6 +17,9 @@ package final class Jobs: Sendable {
     var failures: [ShellError] = []
   }
 
+  /// Each search is another call, and proxies limit the calls on a connection.
+  private static let concurrentSearches = 16
+
   private let state = Mutex(State())
   private let console: Console
   private let script: ScriptState?
@@ -136,7 +139,12 @@ package final class Jobs: Sendable {
     if watches.isEmpty { return }
     do {
       let now = try await etcd.currentRevision()
-      for job in watches { try await job.catchUp(with: now, on: etcd) }
+      // Together, because a search that finds no event waits for etcd's next pass over its history, every 0.1 s.
+      for batch in watches.chunks(of: Self.concurrentSearches) {
+        try await withThrowingDiscardingTaskGroup { group in
+          for job in batch { group.addTask { try await job.catchUp(with: now, on: etcd) } }
+        }
+      }
     } catch let error as EtcdError where error.is(.userEmpty) {
       // After `auth enable` without a login, new requests fail, so ask the open watches for their progress instead.
       for job in watches { if case .watch(let stream, _, _, _) = job.role { try? await job.awaitProgress(of: stream) } }
