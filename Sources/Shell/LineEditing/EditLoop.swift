@@ -228,6 +228,7 @@ final class EditLoop {
   private func readLine() -> Input {
     do { try history.load() } catch { show(above: history.abandonFile(after: error)) }
     updateScreenSize()
+    history.forgetVerdicts()  // The last line may have changed which entries are suggested.
     isBeginningLine = true
     undoStack = UndoStack()
     historyWalk = nil

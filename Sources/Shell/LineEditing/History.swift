@@ -9,6 +9,8 @@ final class History {
   private var isLoaded = false
   private(set) var entries: [String] = []
   private let limit: Int
+  /// The results of the condition of ``entry(beginningWith:where:)``, by the index of the entry.
+  private var verdicts: [Int: Bool] = [:]
 
   init(file: HistoryFile?, limit: Int) {
     editlineHistory = history_winit()
@@ -33,10 +35,19 @@ final class History {
     if isSaved { try file?.append(entry) }
   }
 
-  /// The newest entry that starts with `prefix`, is longer, and satisfies the condition.
+  /// The newest entry that starts with `prefix`, is longer, and satisfies the condition. The condition is slow for a
+  /// large entry, so it is evaluated only once for each until ``forgetVerdicts()``.
   func entry(beginningWith prefix: String, where isWanted: (String) -> Bool = { _ in true }) -> String? {
-    entries.last { $0.utf8.count > prefix.utf8.count && $0.utf8.starts(with: prefix.utf8) && isWanted($0) }
+    for index in entries.indices.reversed() {
+      let entry = entries[index]
+      guard entry.utf8.count > prefix.utf8.count, entry.utf8.starts(with: prefix.utf8) else { continue }
+      if verdicts[index] == nil { verdicts[index] = isWanted(entry) }
+      if verdicts[index] == true { return entry }
+    }
+    return nil
   }
+
+  func forgetVerdicts() { verdicts = [:] }
 
   /// Stops using the history file after a failure, and returns the message to show to the user.
   func abandonFile(after failure: HistoryFile.Failure) -> String {
