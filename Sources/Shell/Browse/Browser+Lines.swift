@@ -222,6 +222,7 @@ extension Browser {
       case .added(let text): add("+", text, Style.good)
       case .kept(let text): add(" ", text)
       case .skipped(let old, let new): add("@@ ", Data("-\(old) +\(new) @@".utf8), Style.dim)
+      case .notCompared: add("", Data(LineDifference.notComparedNote.utf8), Style.dim)
       }
     }
     return Array(lines.prefix(2) + lines.dropFirst(2 + past.scroll))  // The two title lines don't scroll.

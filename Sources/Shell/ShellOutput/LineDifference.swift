@@ -9,12 +9,15 @@ package struct LineDifference {
     case kept(Data)
     /// Lines were left out. The next line has these numbers, counted from 1.
     case skipped(toOld: Int, toNew: Int)
+    /// The texts differ too much to find the fewest changes. All lines between their common head and tail follow as changed.
+    case notCompared
   }
+
+  /// Explains ``Line/notCompared``.
+  package static let notComparedNote = "too many lines differ to compare them, so some unchanged lines may be marked too"
 
   /// The number of unchanged lines to show before and after a change.
   private static let context = 3
-  /// Limits the quadratic comparison. Above it, all lines between the common head and tail count as changed.
-  private static let pairsMax = 4_000_000
 
   /// Compares two texts. A nil text has no lines, whereas an empty text has one empty line.
   package static func lines(from old: Data?, to new: Data?) -> [Line] {
@@ -28,13 +31,21 @@ package struct LineDifference {
     let tail = zip(old[head...].reversed(), new[head...].reversed()).prefix { $0 == $1 }.count
     let oldMiddle = old[head..<(old.count - tail)]
     let newMiddle = new[head..<(new.count - tail)]
-    var all = old[..<head].map(Line.kept)
-    if oldMiddle.count * newMiddle.count <= pairsMax {
-      all += merged(Array(oldMiddle), Array(newMiddle))
+    let hasOnlyOneSide = oldMiddle.isEmpty || newMiddle.isEmpty
+    let script = hasOnlyOneSide ? nil : EditScript(from: oldMiddle, to: newMiddle)
+    var all: [Line] = []
+    all.reserveCapacity(old.count + newMiddle.count + 1)
+    all += old[..<head].lazy.map(Line.kept)
+    if let script {
+      all += merged(oldMiddle, newMiddle, by: script)
     } else {
-      all += oldMiddle.map(Line.removed) + newMiddle.map(Line.added)
+      all += oldMiddle.lazy.map(Line.removed)
+      all += newMiddle.lazy.map(Line.added)
     }
-    return shortened(all + old[(old.count - tail)...].map(Line.kept))
+    all += old[(old.count - tail)...].lazy.map(Line.kept)
+    shorten(&all)
+    if script == nil, !hasOnlyOneSide { all.insert(.notCompared, at: 0) }
+    return all
   }
 
   /// The values as `get` lays them out for a person, so that only the changed fields differ, or as stored if `decodes`
@@ -69,27 +80,28 @@ package struct LineDifference {
     guard let text else { return [] }
     let newline = UInt8(ascii: "\n")
     guard text.withUnsafeBytes({ $0.contains(newline) }) else { return [text] }
-    return text.split(separator: newline, omittingEmptySubsequences: false).map { Data($0) }
+    return text.withUnsafeBytes { bytes in
+      var lines: [Data] = []
+      lines.reserveCapacity(bytes.count { $0 == newline } + 1)
+      var start = 0
+      for end in 0...bytes.count where end == bytes.count || bytes[end] == newline {
+        lines.append(Data(bytes[start..<end]))
+        start = end + 1
+      }
+      return lines
+    }
   }
 
   /// All lines of both texts in one list, each marked as removed, added or kept.
-  private static func merged(_ old: [Data], _ new: [Data]) -> [Line] {
-    var removed = Set<Int>()
-    var added = Set<Int>()
-    for change in new.difference(from: old) {
-      switch change {
-      case .remove(let offset, _, _): removed.insert(offset)
-      case .insert(let offset, _, _): added.insert(offset)
-      }
-    }
+  private static func merged(_ old: ArraySlice<Data>, _ new: ArraySlice<Data>, by script: EditScript) -> [Line] {
     var lines: [Line] = []
-    var oldIndex = 0
-    var newIndex = 0
-    while oldIndex < old.count || newIndex < new.count {
-      if removed.contains(oldIndex) {
+    var oldIndex = old.startIndex
+    var newIndex = new.startIndex
+    while oldIndex < old.endIndex || newIndex < new.endIndex {
+      if script.removed.contains(oldIndex - old.startIndex) {
         lines.append(.removed(old[oldIndex]))
         oldIndex += 1
-      } else if added.contains(newIndex) {
+      } else if script.added.contains(newIndex - new.startIndex) {
         lines.append(.added(new[newIndex]))
         newIndex += 1
       } else {
@@ -101,21 +113,26 @@ package struct LineDifference {
     return lines
   }
 
-  /// Omits lines that are far from every change.
-  private static func shortened(_ lines: [Line]) -> [Line] {
-    let changes = lines.indices.filter { if case .kept = lines[$0] { false } else { true } }
-    var shown = Set<Int>()
-    for index in changes { shown.formUnion(max(0, index - context)...min(lines.count - 1, index + context)) }
-    var result: [Line] = []
+  /// Omits lines that are far from every change. It works in place, because a value may have a million lines.
+  private static func shorten(_ lines: inout [Line]) {
+    var isShown = [Bool](repeating: false, count: lines.count)
+    for index in lines.indices {
+      if case .kept = lines[index] { continue }
+      for near in max(0, index - context)...min(lines.count - 1, index + context) { isShown[near] = true }
+    }
+    var shownCount = 0
     var oldNumber = 1
     var newNumber = 1
-    var isSkipping = false
-    for (index, line) in lines.enumerated() {
-      if shown.contains(index) {
-        if isSkipping { result.append(.skipped(toOld: oldNumber, toNew: newNumber)) }
-        result.append(line)
+    for index in lines.indices {
+      let line = lines[index]
+      if isShown[index] {
+        if index > 0, !isShown[index - 1] {
+          lines[shownCount] = .skipped(toOld: oldNumber, toNew: newNumber)
+          shownCount += 1
+        }
+        lines[shownCount] = line
+        shownCount += 1
       }
-      isSkipping = !shown.contains(index)
       switch line {
       case .removed: oldNumber += 1
       case .added: newNumber += 1
@@ -124,6 +141,6 @@ package struct LineDifference {
         newNumber += 1
       }
     }
-    return result
+    lines.removeLast(lines.count - shownCount)
   }
 }

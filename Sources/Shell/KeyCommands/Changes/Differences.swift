@@ -96,6 +96,7 @@ final class Differences: Sendable {
       case .added(let text): write("+", shown(text), TerminalStyle.good)
       case .kept(let text): write(" ", shown(text))
       case .skipped(let old, let new): write("@@ ", Data("-\(old) +\(new) @@".utf8), TerminalStyle.dim)
+      case .notCompared: invocation.note(LineDifference.notComparedNote)
       }
     }
   }

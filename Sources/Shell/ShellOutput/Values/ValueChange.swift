@@ -174,6 +174,7 @@ package struct ValueChange {
       switch line {
       case .removed(let text): [("- " + Quoting.pastable(text).truncated(to: room), TerminalStyle.bad)]
       case .added(let text): [("+ " + Quoting.pastable(text).truncated(to: room), TerminalStyle.good)]
+      case .notCompared: [(LineDifference.notComparedNote.truncated(to: room), TerminalStyle.dim)]
       case .kept, .skipped: nil
       }
     }
