@@ -132,7 +132,8 @@ extension Warning {
   /// A warning for a shell expansion that etch doesn't support: `$(date)`, `${name:-default}`.
   fileprivate init?(expansionIn word: Word) {
     let quotingAdvice = "to keep the text as typed, use single quotes"
-    let parts = word.variableParts.map { String(decoding: word.bytes[$0], as: UTF8.self) }
+    let suspects = word.variableParts.filter { Self.mayHaveExpansion(word.bytes[$0]) }  // Spares most the slow regex.
+    let parts = suspects.map { String(decoding: word.bytes[$0], as: UTF8.self) }
     if parts.contains(where: { $0.contains("$(") }) {
       self = .syntax(
         "command substitution with $(…) is not supported",
@@ -143,6 +144,15 @@ extension Warning {
         remedy: "evaluate the expression with `let NAME = !echo \"${…}\"`, then use $NAME; \(quotingAdvice)", at: word)
     } else {
       return nil
+    }
+  }
+
+  /// False if the text has no `$(`, and each `${` is followed by a plain name and `}`.
+  private static func mayHaveExpansion(_ text: ArraySlice<UInt8>) -> Bool {
+    text.indices.dropLast().contains { index in
+      guard text[index] == UInt8(ascii: "$") else { return false }
+      guard text[index + 1] == UInt8(ascii: "{") else { return text[index + 1] == UInt8(ascii: "(") }
+      return !Word.isVariableName(text[(index + 2)...].prefix { $0 != UInt8(ascii: "}") })
     }
   }
 

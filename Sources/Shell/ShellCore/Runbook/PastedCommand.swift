@@ -116,7 +116,7 @@ package struct PastedCommand: Sendable {
 
   /// Expands etcdctl's abbreviations such as `compact`, and adds `--range` to `del A B`.
   private mutating func translatedFromEtcdctl(_ typed: [Word], _ table: CommandTable) -> [Word] {
-    let etcdctl = CommandTable(table.commands, for: .etcdctl)
+    let etcdctl = table.forEtcdctl
     guard let parsed = try? etcdctl.parse(typed) else { return typed }
     var words = typed
     let name = parsed.command.name

@@ -1,4 +1,5 @@
 import ShellFlags
+import Synchronization
 
 /// All commands, by name and alias. Commands that share their first word, such as those of `lease`, form a family.
 package final class CommandTable: Sendable {
@@ -11,6 +12,7 @@ package final class CommandTable: Sendable {
   private let families: [String: [Command]]
   /// The commands that have no subcommands, by the bytes of their names. Most lines need only this lookup.
   let singleWordCommands: [[UInt8]: Command]
+  private let etcdctlTable = Mutex<CommandTable?>(nil)
 
   package convenience init(_ commands: [Command]) { self.init(commands, for: .etch) }
 
@@ -34,6 +36,14 @@ package final class CommandTable: Sendable {
     self.families = families
     singleWordCommands = Dictionary(
       uniqueKeysWithValues: byName.lazy.filter { families[$0.key] == nil }.map { (Array($0.key.utf8), $0.value) })
+  }
+
+  /// The same commands as etcdctl names and abbreviates them. The table is built when it is first needed.
+  var forEtcdctl: CommandTable {
+    etcdctlTable.withLock { table in
+      if table == nil { table = CommandTable(commands, for: .etcdctl) }
+      return table!
+    }
   }
 
   /// The flags that every command accepts on etch's command line.
