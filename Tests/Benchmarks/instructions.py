@@ -8,11 +8,13 @@ import pathlib
 import sys
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
 from cluster import Cluster, Member
 from key_files import write_keys
 from processes import Command, Failure, require, run
 from programs import PREFIX, parser, work_folder
+from real_scripts import ETCDCTL_PUT, PUT_WITH_VARIABLES, Script
 
 
 def counting(report: pathlib.Path) -> Command:
@@ -44,6 +46,14 @@ def piped_put(etch: pathlib.Path, work: pathlib.Path) -> float:
     return for_each(lambda puts: script(etch, work, puts), 500, 4_500)
 
 
+def piped_line(lines: Script, etch: pathlib.Path, work: pathlib.Path) -> float:
+    def count(puts: int) -> int:
+        report = work / f"lines-{puts}"
+        run([*counting(report), etch], stdin=lines.write(work / "lines.etch", puts)).require_count(b"OK\n", puts)
+        return total(report)
+    return for_each(count, 500, 4_500)
+
+
 def served_put(etch: pathlib.Path, work: pathlib.Path) -> float:
     def count(puts: int) -> int:
         report = work / f"server-{puts}"
@@ -66,6 +76,8 @@ class Count:
 
 COUNTS = [
     Count("A piped `put` of a new key in memory", piped_put, budget=48_500),
+    Count("A piped `put` with two variables", partial(piped_line, PUT_WITH_VARIABLES), budget=100_000),
+    Count("A piped `etcdctl put` line", partial(piped_line, ETCDCTL_PUT), budget=150_000),
     Count("A put of a new key in `etch serve`, 1 x 1", served_put, budget=125_000),
     Count("A script of one `put` in memory, from start to exit", start, budget=18_800_000),
 ]

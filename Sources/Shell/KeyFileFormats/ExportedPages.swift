@@ -73,7 +73,9 @@ package struct ExportedPages {
       isAtEnd = true
       if pages.count == 0, let noKeysWarning { try warn(noKeysWarning) }
       if keysWithEndedLease.count > 0 {
-        note("the leases of these keys have ended, so after an import they would never expire: \(keysWithEndedLease.listed)")
+        note(
+          "the leases of these keys have ended, so after an import they would never expire: \(keysWithEndedLease.listed)"
+        )
       }
       return nil
     }

@@ -32,7 +32,9 @@ struct EditScript {
         let start = edits == 0 ? 0 : lastEdit(of: edits, removals).end
         let shift = (edits - removals) - removals  // From a position in the old text to that in the new one.
         var position = start
-        while position < oldCount, position + shift < newCount, old[old.startIndex + position] == new[new.startIndex + position + shift] { position += 1 }
+        while position < oldCount, position + shift < newCount,
+          old[old.startIndex + position] == new[new.startIndex + position + shift]
+        { position += 1 }
         if position >= oldCount, position + shift >= newCount {
           traceBack(from: edits, removals)
           return

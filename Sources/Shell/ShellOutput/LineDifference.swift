@@ -14,7 +14,8 @@ package struct LineDifference {
   }
 
   /// Explains ``Line/notCompared``.
-  package static let notComparedNote = "too many lines differ to compare them, so some unchanged lines may be marked too"
+  package static let notComparedNote =
+    "too many lines differ to compare them, so some unchanged lines may be marked too"
 
   /// The number of unchanged lines to show before and after a change.
   private static let context = 3

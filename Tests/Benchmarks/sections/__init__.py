@@ -14,6 +14,7 @@ from . import (
     machine,
     members,
     node,
+    real_work,
     replay,
     shell,
     ssh,
@@ -45,6 +46,7 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "health": shell.health,
     "forwarded": forwarded.rows,
     "shell": shell.scripts,
+    "real work": real_work.rows,
     "fixture": fixture.rows,
     "instructions": shell.instruction_counts,
 }

@@ -166,6 +166,23 @@ struct HistoryTests {
     #expect(history.entry(beginningWith: "get /a") == nil)
   }
 
+  @Test("An entry is judged once for each line")
+  func judging() throws {
+    let history = History(file: nil, limit: 10)
+    for entry in ["put /a 1", "put /b 2"] { try history.enter(entry) }
+    var judged: [String] = []
+    for prefix in ["p", "pu", "put"] {
+      let entry = history.entry(beginningWith: prefix) { entry in
+        judged.append(entry)
+        return entry == "put /a 1"
+      }
+      #expect(entry == "put /a 1")
+    }
+    #expect(judged == ["put /b 2", "put /a 1"])
+    history.forgetVerdicts()
+    #expect(history.entry(beginningWith: "put") == "put /b 2")
+  }
+
   private static func entries(of path: String) throws -> [String] {
     var file = HistoryFile(path: path, limit: 1000)
     return try file.read()

@@ -41,4 +41,69 @@ struct LineDifferenceTests {
       #expect(rebuilt == new)
     }
   }
+
+  private func text(_ lines: [Int]) -> Data { lines.map(String.init).joined(separator: "\n").data }
+
+  private func changeCount(_ lines: [LineDifference.Line]) -> Int {
+    lines.count { line in
+      switch line {
+      case .removed, .added: true
+      default: false
+      }
+    }
+  }
+
+  @Test("The edits are those that the standard library chooses")
+  func sameEdits() throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    for _ in 0..<2000 {
+      func lines() -> [Data] {
+        let count = Int.random(in: 1...(Bool.random(using: &random) ? 4 : 30), using: &random)
+        return (0..<count).map { _ in Data([UInt8.random(in: 0..<4, using: &random)]) }
+      }
+      let (old, new) = (lines(), lines())
+      var (removed, added) = (Set<Int>(), Set<Int>())
+      for change in new.difference(from: old) {
+        switch change {
+        case .remove(let offset, _, _): removed.insert(offset)
+        case .insert(let offset, _, _): added.insert(offset)
+        }
+      }
+      let script = try #require(EditScript(from: old[...], to: new[...]))
+      #expect(script.removed == removed && script.added == added)
+    }
+  }
+
+  @Test(
+    "Long texts get as many marks as from diff --minimal",
+    .enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/diff"), "needs diff"),
+    arguments: [(2001, 1 << 30), (20_000, 1 << 30), (20_000, 5)])
+  func minimal(length: Int, distinctLines: Int) async throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    func line() -> Int { Int.random(in: 0..<distinctLines, using: &random) }
+    let old = (0..<length).map { _ in line() }
+    var new = [-1] + old.dropFirst().dropLast() + [-2]
+    for _ in 0..<198 {
+      let index = Int.random(in: new.indices, using: &random)
+      if Bool.random(using: &random) { new.remove(at: index) } else { new.insert(line(), at: index) }
+    }
+    let folder = TemporaryFolder()
+    for (name, lines) in [("old", old), ("new", new)] {
+      try (text(lines) + "\n".data).write(to: URL(fileURLWithPath: folder.file(name)))
+    }
+    let expected = try await folder.bash("diff --minimal old new | grep -c '^[<>]'").text
+    #expect("\(changeCount(LineDifference.lines(from: text(old), to: text(new))))\n" == expected)
+  }
+
+  @Test("A short text is compared with a long one")
+  func unequalLengths() {
+    let lines = LineDifference.lines(from: text([-1, 7, -2]), to: text(Array(0..<40_000)))
+    #expect(changeCount(lines) == 40_001 && !lines.contains(.notCompared))
+  }
+
+  @Test("Giving up is reported", .mergeTier)
+  func givingUp() {
+    let lines = LineDifference.lines(from: text(Array(0..<3000)), to: text(Array(3000..<6000)))
+    #expect(lines.first == .notCompared && changeCount(lines) == 6000)
+  }
 }

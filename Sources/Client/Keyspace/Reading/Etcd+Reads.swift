@@ -34,9 +34,12 @@ extension Etcd {
   /// - Parameters:
   ///   - revision: 0 for the newest, which may change between the calls.
   ///   - areScattered: true if the keys are known to be far apart, so that looking for adjacent ones is a waste.
-  package func pairs(of keys: [Data], at revision: Int64 = 0, areScattered: Bool = false) async throws(EtcdError) -> KeyMap<KeyValue> {
+  package func pairs(of keys: [Data], at revision: Int64 = 0, areScattered: Bool = false) async throws(EtcdError)
+    -> KeyMap<KeyValue>
+  {
     do throws(EtcdError) {
-      var (ranges, mayHaveOthers) = areScattered ? (keys.map { KeyRange(key: $0) }, false) : try await coveringRanges(of: keys, at: revision)
+      var (ranges, mayHaveOthers) =
+        areScattered ? (keys.map { KeyRange(key: $0) }, false) : try await coveringRanges(of: keys, at: revision)
       var lookup = KeyLookup(on: self, at: revision, keepsRevision: false)
       if mayHaveOthers, ranges.count > KeyLookup.unscannedGroupMax {
         // The wanted keys are interleaved with others. Scanning all may cost less than a request for each range.

@@ -56,7 +56,9 @@ extension Overlay {
   }
 
   /// - Parameter stored: the store's response, without keys.
-  mutating func timeToLive(_ request: LeaseTimeToLiveRequest, stored: LeaseTimeToLiveResponse) async throws(EtcdError) -> LeaseTimeToLiveResponse {
+  mutating func timeToLive(_ request: LeaseTimeToLiveRequest, stored: LeaseTimeToLiveResponse) async throws(EtcdError)
+    -> LeaseTimeToLiveResponse
+  {
     leases.remember(stored, of: request.id)
     var response = stored
     response.header.revision = header.revision

@@ -104,7 +104,9 @@ package struct Reversal: Sendable {
           try await eachPage(of: range, before: commit.revision) { page in
             let now = try await etcd.pairs(of: page.map(\.key))
             try await visit(
-              page.map { WrittenKey(key: $0.key, revision: commit.revision, isPut: false, before: $0, now: now[$0.key]) })
+              page.map {
+                WrittenKey(key: $0.key, revision: commit.revision, isPut: false, before: $0, now: now[$0.key])
+              })
           }
         }
         try await visit(keys)

@@ -53,7 +53,8 @@ extension Plan {
   private func stopRenewingLeases(of writer: ChangeWriter) {
     let overdue = writer.stopRenewingLeases()
     guard overdue.count > 0, !invocation.session.settings.writes.isHeldBack else { return }
-    invocation.note("these keys have probably expired, because their leases could not be renewed in time: \(overdue.listed)")
+    invocation.note(
+      "these keys have probably expired, because their leases could not be renewed in time: \(overdue.listed)")
   }
 
   private func informOfSplit(into revisions: ClosedRange<Int64>) {
