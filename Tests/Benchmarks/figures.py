@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures etch beside etcd, and writes benchmarks.md, server.md and the README's figures. Takes about 45 minutes on 2 cores.
+"""Measures etch beside etcd, and writes benchmarks.md, shell.md, server.md and the README's figures.
 
     for product in etch LoadBench; do .ci/build-release --product $product; done
     Tests/Benchmarks/figures.py --etcd "$(.ci/newest-etcd)"
@@ -9,7 +9,8 @@ the README are written by a run of all rows at full scale. A row that fails says
 
 The results are saved after each row. --resume goes on with them, and measures only the rows that failed or are missing.
 
-Needs Linux, valgrind, openssl, sshd, GNU time, kube-apiserver, kubectl, 8 GB of memory and 10 GB of disk.
+Needs Linux, valgrind, openssl, sshd, GNU time, kube-apiserver, kubectl, 8 GB of memory and 10 GB of disk. Takes about 45
+minutes on 2 cores.
 """
 
 import argparse
@@ -119,12 +120,14 @@ def main() -> None:
     if not results:
         sys.exit("no row has such a name; --list prints them")
     target = PAGE if is_whole else SAVED / "trial.md"
+    shell_target = ROOT / page.SHELL_FILE if is_whole else SAVED / "trial-shell.md"
     server_target = ROOT / page.SERVER_FILE if is_whole else SAVED / "trial-server.md"
     target.write_text(page.markdown(conditions, results))
+    shell_target.write_text(page.shell_markdown(results))
     server_target.write_text(page.server_markdown(results))
     if is_whole:
         readme.write(conditions, results)
-    print(f"{conditions.minutes:.1f} minutes; wrote {target} and {server_target}, and every round to {file}")
+    print(f"{conditions.minutes:.1f} minutes; wrote {target}, {shell_target} and {server_target}, and every round to {file}")
     if failed := [result.name for result in results if result.failure]:
         sys.exit("failed: " + "; ".join(failed))
 

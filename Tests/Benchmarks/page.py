@@ -1,4 +1,4 @@
-"""The benchmarks page of the manual and the server's tables, made from the results of a run."""
+"""The benchmarks page of the manual, and the shell's and the server's tables, made from the results of a run."""
 
 import statistics
 import textwrap
@@ -31,12 +31,15 @@ Tests/Benchmarks/figures.py --etch .build/packages/bin/etch --etcd "$(.ci/newest
 
 METHOD = """\
 Each figure is the median of {rounds} rounds. The programs alternate, and each round verifies that the work was done. Values are
-100 bytes long unless the row says otherwise. Both servers sync every write to disk before they acknowledge it."""
+100 bytes long unless the row says otherwise. Both servers sync every write to disk before they acknowledge it. The machine's
+speed varies over time, so compare etch only with the baseline beside it."""
 
 NOTATION = """\
 A cell with three numbers shows etch's result, the baseline's result, and the ratio of the two. The baseline is etcd unless the
-row names another after "vs.". The machine's speed varies over time, so compare numbers only within a cell. "10 x 1" means 10
-connections, each with one request in flight."""
+row names another after "vs.". "10 x 1" means 10 connections, each with one request in flight."""
+
+# The manual's directory, relative to the pages of tables.
+MANUAL = "../../Sources/etch/etch.docc"
 
 # The tables in their order, each with the text before it.
 TABLES = {
@@ -53,9 +56,9 @@ TABLES = {
     LONG_OPERATIONS: "Each operation ran once, on 1,000,000 keys.",
     SHELL: "",
     MANY_KEYS: "The server is etcd. For ten times as many keys, some commands need over twelve times as much CPU, and so does "
-               "etcd, above all when [reading history](time-travel.md#limits). `Tests/Benchmarks/scaling.py` measures this.",
+               f"etcd, above all when [reading history]({MANUAL}/time-travel.md#limits). `scaling.py` measures this.",
     WORST_LAYOUT: "Each command ran once on each of eight layouts of 300,000 keys. The baseline is `etcdctl get --prefix`, with "
-                  "`--keys-only` in the first five rows. `Tests/Benchmarks/layouts.py` prints all commands on all layouts.",
+                  "`--keys-only` in the first five rows. `layouts.py` prints all commands on all layouts.",
     KUBERNETES: "kube-apiserver wrote one object of each kind, which was then copied: 30,000 Events, 10,000 Pods, 6,000 "
                 "ReplicaSets, 3,000 ConfigMaps, and 1,000 Secrets of 100 kB. The baseline is `etcdctl get --prefix`.",
     FAR: "A relay before etcd adds 50 ms to each round trip, without limiting bandwidth. The `--batch` baseline is a script of "
@@ -65,11 +68,12 @@ TABLES = {
     DISK: "The disk's sync rate limits the throughput of a single writer. Concurrent writers can exceed it by sharing a sync.",
 }
 
-# The manual has the shell's tables. Few of its readers need the others, which go to SERVER_FILE.
+# These tables go to SHELL_FILE, and the others to SERVER_FILE.
 SHELL_TABLES = [SHELL, MANY_KEYS, WORST_LAYOUT, KUBERNETES, FAR, HEALTH]
-SERVER_FILE = "Tests/Benchmarks/server.md"
+SHELL_FILE, SERVER_FILE = "Tests/Benchmarks/shell.md", "Tests/Benchmarks/server.md"
 
-# The rows that open the page: a title and a unit, then the figure's table, the beginning of its row's name, and its column.
+# The manual's figures: a title and a unit, then the figure's table, the beginning of its row's name, and its column.
+# The tables link to these figures instead of repeating them.
 SUMMARY = [
     ("`get` of one key, from start to exit", " ms", SHELL, "`get k` from start to exit", MILLISECONDS),
     ("`get --prefix` of 1,000,000 keys", " s", MANY_KEYS, "`get --prefix` of 1,000,000 keys vs. etcdctl", SECONDS),
@@ -101,6 +105,10 @@ def number(value: float) -> str:
     return f"{value:,.0f}" if value >= 100 else f"{value:.3g}"
 
 
+def ratio(result: Result, column: str) -> str:
+    return "failed" if result.failure else f"{median(result.ours, column) / median(result.theirs, column):.2f}"
+
+
 def cell(result: Result, column: str) -> str:
     if result.failure:
         return "failed"
@@ -109,8 +117,7 @@ def cell(result: Result, column: str) -> str:
         return LAYOUTS[int(ours)].name
     if column == REQUESTS or not result.theirs:
         return number(ours)
-    theirs = median(result.theirs, column)
-    return f"{number(ours)} / {number(theirs)}: **{ours / theirs:.2f}**"
+    return f"{number(ours)} / {number(median(result.theirs, column))}: **{ratio(result, column)}**"
 
 
 def grid(titles: list[str], rows: list[list[str]]) -> str:
@@ -120,10 +127,15 @@ def grid(titles: list[str], rows: list[list[str]]) -> str:
 
 def table(results: list[Result]) -> str:
     """A line for each row if all have the same columns, and otherwise for each figure."""
+    summarised = [(result.name, column) for _, _, result, column in summary_rows(results)]
+
+    def entry(result: Result, column: str) -> str:
+        return f"[summary]({MANUAL}/benchmarks.md)" if (result.name, column) in summarised else cell(result, column)
+
     columns = results[0].columns
     if all(result.columns == columns for result in results):
-        return grid(["", *columns], [[result.name, *(cell(result, column) for column in columns)] for result in results])
-    return grid(["", "", "Figure"], [["" if place else result.name, column, cell(result, column)]
+        return grid(["", *columns], [[result.name, *(entry(result, column) for column in columns)] for result in results])
+    return grid(["", "", "Figure"], [["" if place else result.name, column, entry(result, column)]
                                      for result in results for place, column in enumerate(result.columns)])
 
 
@@ -153,13 +165,15 @@ def matching(results: list[Result], title: str, beginning: str) -> list[Result]:
     return [result for result in results if result.table == title and result.name.startswith(beginning)]
 
 
+def summary_rows(results: list[Result]) -> list[tuple[str, str, Result, str]]:
+    """The title, unit, result and column of each row of SUMMARY. Leaves out those that a partial run has not measured."""
+    return [(name, unit, found[0], column) for name, unit, title, beginning, column in SUMMARY
+            if (found := matching(results, title, beginning))]
+
+
 def summary(results: list[Result]) -> str:
-    """Leaves out the rows that a partial run has not measured."""
-    rows = []
-    for name, unit, title, beginning, column in SUMMARY:
-        if found := matching(results, title, beginning):
-            rows.append([name, *sides(found[0], {column: unit})])
-    return grid(["", "etch", "etcdctl or etcd"], rows) if rows else ""
+    rows = [[name, *sides(result, {column: unit}), ratio(result, column)] for name, unit, result, column in summary_rows(results)]
+    return grid(["", "etch", "etcdctl or etcd", "Ratio"], rows) if rows else ""
 
 
 def sections(titles: list[str], results: list[Result]) -> list[str]:
@@ -175,16 +189,23 @@ def document(parts: list[str]) -> str:
 
 
 def markdown(conditions: Conditions, results: list[Result]) -> str:
-    contents = f"The shell's figures follow. The server's are in the repository, in `{SERVER_FILE}`."
+    contents = f"The repository has the other figures, in `{SHELL_FILE}` and `{SERVER_FILE}`."
     run = (f"Measured on {conditions.date} with {conditions.versions}, on {conditions.machine}. "
-           f"These commands generated both pages in {conditions.minutes:.0f} minutes:")
+           f"These commands generated all figures in {conditions.minutes:.0f} minutes:")
     return document(["# Benchmarks", "Performance measurements, and how to reproduce them.", summary(results), contents,
-                     "## Method", paragraph(run), COMMANDS, paragraph(METHOD.format(rounds=conditions.rounds)),
-                     paragraph(NOTATION), *sections(SHELL_TABLES, results)])
+                     "## Method", paragraph(run), COMMANDS, paragraph(METHOD.format(rounds=conditions.rounds))])
+
+
+def introduction(title: str) -> list[str]:
+    method = (f"`figures.py` generates this page. [Benchmarks]({MANUAL}/benchmarks.md) gives the machine, the commands and "
+              "a summary, whose figures are not repeated here.")
+    return [f"# {title}", paragraph(method), paragraph(NOTATION)]
+
+
+def shell_markdown(results: list[Result]) -> str:
+    return document([*introduction("Shell benchmarks"), *sections(SHELL_TABLES, results)])
 
 
 def server_markdown(results: list[Result]) -> str:
-    method = ("`figures.py` generates this page. [Benchmarks](../../Sources/etch/etch.docc/benchmarks.md#method) gives the "
-              "machine, the commands and the notation.")
     titles = [title for title in TABLES if title not in SHELL_TABLES]
-    return document(["# Server benchmarks", paragraph(method), *sections(titles, results), paragraph(generator_limit(results))])
+    return document([*introduction("Server benchmarks"), *sections(titles, results), paragraph(generator_limit(results))])
