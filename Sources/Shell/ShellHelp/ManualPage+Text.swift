@@ -27,9 +27,9 @@ extension ManualPage {
     return parts.joined()
   }
 
-  /// The text without its links: `[Scripts](scripts.md)` -> `Scripts (help scripts)`.
+  /// The text without its bold markers and links: `[Scripts](scripts.md)` -> `Scripts (help scripts)`.
   func plain(_ text: String) -> String {
-    text.replacing(/\[([^\]]+)\]\(([^)]+)\)/) { link in
+    Self.withoutBoldMarkers(text).replacing(/\[([^\]]+)\]\(([^)]+)\)/) { link in
       let (_, title, target) = link.output
       let file = target.hasPrefix("#") ? name : String(target.prefix { $0 != "." })
       guard let page = Self.named(file) else { return "\(title) (\(target))" }
@@ -37,6 +37,16 @@ extension ManualPage {
       if heading.isEmpty || page.section(matching: SearchText(heading)) == nil { return "\(title) (help \(page.name))" }
       return "\(title) (help \(page.name) \(heading))"
     }
+  }
+
+  /// Removes `**`, except between backticks, where asterisks are literal.
+  private static func withoutBoldMarkers(_ text: String) -> String {
+    let parts = text.split(separator: "`", omittingEmptySubsequences: false).map { String($0) }
+    let unmarked: [String] = parts.enumerated().map { index, part in
+      let isCode = !index.isMultiple(of: 2)
+      return isCode ? part : part.replacing("**", with: "")
+    }
+    return unmarked.joined(separator: "`")
   }
 
   /// Lays out a table in columns as wide as their widest cell. The last one is wrapped to fit the line. Backticks are

@@ -212,6 +212,17 @@ struct ManualTests {
         == "  Nothing is ever lost.\n      Test: kills\n      Runs: 5\n")
   }
 
+  @Test(
+    "help prints bold text without its markers, and keeps the asterisks in code",
+    arguments: [
+      ("It deletes **all\nkeys**.", "  It deletes all keys.\n"),
+      ("**Secrets appear as `***`** in `/*/*/`.", "  Secrets appear as `***` in `/*/*/`.\n"),
+      ("| Ratio | Shown |\n|---|---|\n| **0.66** | `***` |", "  Ratio  Shown\n  0.66   ***\n"),
+    ])
+  func boldText(markdown: String, text: String) {
+    #expect(ManualPage(name: "x", markdown: markdown).text(width: 80, style: TerminalStyle(color: false)) == text)
+  }
+
   @Test("Tab completes the names of pages after help")
   func completion() async {
     #expect(await Tab.insertions("help fau") == ["fault-lab"])
