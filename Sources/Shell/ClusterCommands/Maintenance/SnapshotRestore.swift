@@ -16,14 +16,12 @@ extension Command {
       To restore a cluster, run this command on each machine with the same snapshot and `--member NAME`. It does not
       need a running server, and never overwrites a data directory. See `help recovery` for the whole procedure.
 
-      With --member, etch takes the names and peer URLs from the snapshot, and prints the remaining steps. On a
-      member's machine, these are commands for the way that etcd is installed there, and they end with a check. The
-      cluster gets new IDs, so members with old data can't join. If the addresses have changed, add --initial-cluster.
+      Begin with `snapshot restore backup.db --member NAME --dry-run` on a member's machine. This prints the commands
+      that stop, restore, start and check the cluster. etch takes the data directory from the machine's configuration or
+      --data-dir, and the names and peer URLs from the snapshot or --initial-cluster.
 
-      Begin with --dry-run, which only prints the steps. They use --move-old-data, which refuses if the data belongs
-      to another member or is in use. Repeating it changes nothing. Both flags find the data directory in the
-      machine's configuration unless you pass --data-dir. --move-old-data needs --member, unless --initial-cluster has
-      only one.
+      The printed commands use --move-old-data, which is safe to repeat. It refuses data that is in use or belongs to
+      another member. The cluster gets new IDs, so members with old data can't join.
 
       Clients that use watches may have seen revisions that are newer than the snapshot. If you have such clients, pass
       `--bump-revision 1000000000 --mark-compacted`. These flags keep the revision from going backwards and force the

@@ -14,7 +14,8 @@ extension Command {
       sessions added after this session started.
 
       The history is saved in ~/.etch_history. Set the environment variable ETCH_HISTORY to use another file, or set it
-      to an empty string to save nothing. Lines that may contain a secret or start with a space are never saved.
+      to an empty string to save nothing. etch skips lines in which it recognises a secret, but it can miss one. To keep
+      a line out of the history, start it with a space.
       """,
     examples: ["history 20"], output: .list, place: .session
   ) { invocation in

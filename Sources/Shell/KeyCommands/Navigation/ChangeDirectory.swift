@@ -11,7 +11,8 @@ extension Command {
     details: """
       After `cd /app`, the key `port` means /app/port. A key that begins with a slash is always absolute. Use `cd ..`
       to go to the parent directory and `cd -` to return to the previous one. Without an argument, cd returns to the
-      top level, where keys are used exactly as typed. At the prompt, so does `cd ..` in /app, unless you came from /.
+      top level, where keys are used exactly as typed. At the prompt, `cd /app` and then `cd ..` takes you back to
+      where you started: the top level, or the directory /.
       """,
     examples: ["put /app/port 8080", "cd /app", "get port", "cd"], place: .session
   ) { invocation in

@@ -53,8 +53,9 @@ extension Command {
       inside JSON. If the format cannot represent a key, the export fails.
 
       A file is replaced only when the export is complete, and keeps its owner and permissions. A new file is readable
-      only by its owner. If the destination is a pipe or a device, etch writes each key as soon as it is read. An
-      export that finds no keys discards the contents of a file only with --allow-empty. See `help files`.
+      only by its owner. If the destination is a pipe or a device, etch writes each key as soon as it is read.
+
+      If no key has the prefix, etch protects the file's contents. Add --allow-empty to discard them. See `help files`.
       """,
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "export ''", "export /app/ --format yaml"],
     effects: [.readsKeys, .backsUp, .writesFiles],
