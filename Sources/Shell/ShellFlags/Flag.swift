@@ -84,7 +84,10 @@ package struct Flag: Sendable {
   }
 
   /// The environment variable for a global flag: `command-timeout` is `ETCDCTL_COMMAND_TIMEOUT`.
-  package var variable: String { "ETCDCTL_" + name.uppercased().replacing("-", with: "_") }
+  package var variable: String {
+    "ETCDCTL_"
+      + String(decoding: name.uppercased().utf8.map { $0 == UInt8(ascii: "-") ? UInt8(ascii: "_") : $0 }, as: UTF8.self)
+  }
 
   /// `-w, --write-out=simple|fields|json`
   package var usage: String {

@@ -18,9 +18,13 @@ public struct BashText {
   private var isQuoted: Bool
 
   /// Reads the words as they were typed.
-  public init(_ words: some Sequence<Word>) {
-    let sources = words.map { $0.origin == .hereDocument ? Array("<<EOF".utf8) : $0.source }
-    self.init(Array(sources.joined(separator: " ".utf8)), isHereDocument: false)
+  public init(_ words: ArraySlice<Word>) {
+    var text: [UInt8] = []
+    for index in words.indices {
+      if index > words.startIndex { text.append(UInt8(ascii: " ")) }
+      text += words[index].origin == .hereDocument ? Array("<<EOF".utf8) : words[index].source
+    }
+    self.init(text, isHereDocument: false)
   }
 
   public init(_ text: [UInt8], isHereDocument: Bool) {

@@ -49,6 +49,9 @@ public enum Quoting {
   /// The word for an error message: unprintable characters escaped, cut after 64 characters.
   public static func shown(_ bytes: [UInt8]) -> String {
     let limit = 64
+    if bytes.count <= limit, bytes.allSatisfy({ (0x20..<0x7f).contains($0) }) {
+      return String(decoding: bytes, as: UTF8.self)
+    }
     var text = ""
     var shownCount = 0
     if String(validating: bytes, as: UTF8.self) != nil {

@@ -25,7 +25,7 @@ struct VariableParts {
 extension Word {
   /// The name and the range of each `$NAME` and `${NAME}` in the word.
   public var references: [(name: String, place: Range<Int>)] {
-    var found: [(String, Range<Int>)] = []
+    var found: [(name: String, place: Range<Int>)] = []
     for part in variableParts {
       var position = part.lowerBound
       while let sign = bytes[position..<part.upperBound].firstIndex(of: UInt8(ascii: "$")) {
@@ -75,6 +75,10 @@ extension Word {
     guard let template = template.take() else { return }
     guard template == .text else {
       variableParts = [bytes.indices]
+      return
+    }
+    guard bytes.contains(UInt8(ascii: "\\")) else {  // Spares most texts the slow search.
+      variableParts.append(bytes.indices)
       return
     }
     let pieces = bytes.split(separator: Array("\\$".utf8), omittingEmptySubsequences: false)

@@ -35,6 +35,7 @@ struct LineDifferenceTests {
           rebuilt += old[position..<(toOld - 1)]
           position = toOld - 1
           #expect(rebuilt.count == toNew - 1)
+        case .notCompared: Issue.record("short texts were not compared")
         }
       }
       rebuilt += old[position...]

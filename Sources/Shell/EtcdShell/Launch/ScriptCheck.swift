@@ -169,6 +169,7 @@ extension Session {
   func wordsUsingLetResults(in statement: Statement) -> [Word] {
     let variables = variables
     return settings.expanded(statement.words).filter { word in
+      guard word.mayHaveVariables else { return false }
       var word = word
       word.enableTemplateVariables()
       return word.references.contains { variables.values[$0.name] != nil && !variables.parameters.contains($0.name) }

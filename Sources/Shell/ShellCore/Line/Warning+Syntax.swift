@@ -33,7 +33,8 @@ extension LineReader {
     if let warning = shellSyntaxWarning(forWordAt: index, of: command) { return warnings.append(warning) }
     let word = words[index]
     // Warn if a variable supplies the name of a command or flag, as in `$command /a` and `--$flag`.
-    guard variables.areInUse, let start = word.references.first?.place.lowerBound else { return }
+    guard variables.areInUse, index == 0 || word.looksLikeFlag, let start = word.references.first?.place.lowerBound
+    else { return }
     let isFlag =
       word.looksLikeFlag && !word.bytes[..<start].contains(UInt8(ascii: "=")) && command?.readsFlags != false
       && !words[..<index].contains { $0.text == "--" }
@@ -158,7 +159,7 @@ extension Warning {
 
   /// A warning for a `$NAME` that is not expanded outside strict mode.
   fileprivate init?(unexpandedVariableIn word: Word, _ variables: Variables, isSecret: @autoclosure () -> Bool) {
-    if word.template == .jsonWithBareVariables { return nil }
+    if word.template == .jsonWithBareVariables || (word.template == nil && variables.areInUse) { return nil }
     var opened = word
     opened.enableTemplateVariables()
     let known = variables.values
@@ -173,7 +174,7 @@ extension Warning {
         remedy: "to expand the variable, use `\(flags)`; to keep the text as typed, use \(quotingAdvice)", at: word)
       return
     }
-    guard !variables.areInUse, let first = opened.references.first?.name else { return nil }
+    guard let first = opened.references.first?.name else { return nil }
     // In a secret, show a placeholder for an undefined name, which may be part of the password.
     let name = definedName ?? (isSecret() ? "NAME" : first)
     self = .syntax(

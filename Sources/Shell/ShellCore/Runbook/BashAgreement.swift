@@ -37,7 +37,7 @@ struct BashAgreement {
     let usesEtchSyntax = parsed?.hasUnquotedComparison == true && line.tailWordCount == 0
     let words = usesEtchSyntax ? line.statement.words : line.statement.commandWords
     var tolerated: [Difference?] = []
-    for word in words {
+    for word in words where !word.isPlainLiteral {
       if word.origin == .hereDocument {
         try check(hereDocument: word, of: parsed)
       } else if word.isUnquotedJSON {
@@ -130,7 +130,9 @@ struct BashAgreement {
     var isBeforeDashes = parsed == nil  // Without a parsed command, any word could be read as a flag.
     if let parsed, let argumentIndex { isBeforeDashes = argumentIndex < parsed.leadingWordCount }
     let becomesFlag = value.origin == .variable && Word(value.bytes).looksLikeFlag && isBeforeDashes
-    if becomesFlag || unquotedValues(in: text).contains(" --".utf8) { throw .flagInVariable(word) }
+    let unquotedValues = unquotedValues(in: text)
+    let containsFlag = unquotedValues.contains(where: Self.isBlank) && unquotedValues.contains(" --".utf8)
+    if becomesFlag || containsFlag { throw .flagInVariable(word) }
     if var difference = splitting(of: word, text, into: value) {
       if let parsed, let argumentIndex, parsed.command.parameter(at: argumentIndex).kind == .value {
         difference.remedy = nil  // The remedy for a wildcard is about keys, and doesn't fit a value.
@@ -228,6 +230,22 @@ struct BashAgreement {
 }
 
 extension Word {
+  /// True for a word such as `/app/port` or `'a b'`, which means the same in every shell and needs no further checks.
+  fileprivate var isPlainLiteral: Bool {
+    guard !mayHaveVariables, !bytes.isEmpty else { return false }
+    guard let source = quotedSource else {
+      return origin == .bare && bytes.allSatisfy { Word.isNameCharacter($0) || "/-.:=,+@%".utf8.contains($0) }
+    }
+    guard origin == .quoted, source.dropFirst().dropLast().elementsEqual(bytes), source.first == source.last else {
+      return false
+    }
+    switch source.first {
+    case UInt8(ascii: "'"): return !bytes.contains { $0 == 0 || $0 == UInt8(ascii: "'") }
+    case UInt8(ascii: "\""): return !bytes.contains { "\0\"$`\\".utf8.contains($0) }
+    default: return false
+    }
+  }
+
   /// True for JSON typed without outer quotes, the only word whose quoted source equals its bytes.
   fileprivate var isUnquotedJSON: Bool { quotedSource == bytes && !endsBare }
 

@@ -30,7 +30,7 @@ package indirect enum LineKind: Sendable {
     // A command with `.literal` syntax, such as `echo`, treats `|` as text, so its whole line is searched.
     let supportsPipeline = table.beginsCommand(name) && table[name]?.syntax != .literal
     let searchedWords = supportsPipeline ? statement.commandWords : statement.words
-    if Self.callsClient(BashText(searchedWords).unquoted, table) { self = .compound }
+    if Self.callsClient(BashText(searchedWords[...]).unquoted, table) { self = .compound }
   }
 
   package var pasted: PastedCommand? { if case .client(let pasted) = self { pasted } else { nil } }

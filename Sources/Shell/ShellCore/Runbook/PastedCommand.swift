@@ -20,6 +20,7 @@ package struct PastedCommand: Sendable {
 
   /// The words to skip before the program's name: shell prompts, `sudo`, `env` and their flags.
   static let prefixes: Set = ["$", "%", ">", "❯", "sudo", "env", "-E", "-H", "-i"]
+  private static let outputFlags = Flag.list(GlobalFlags.format, GlobalFlags.hex).map { ($0.variable, $0) }
 
   /// Nil if the statement doesn't run one of etcd's programs or etch.
   package init?(_ typed: Statement, _ table: CommandTable, _ settings: Settings, exported: [String: Word] = [:]) {
@@ -32,8 +33,8 @@ package struct PastedCommand: Sendable {
     var command = removingConnectionFlags(from: words, of: program, table)
     isForEtcdctl = program == .etcdctl
     if isForEtcdctl { command = translatedFromEtcdctl(command, table) }
-    for flag in Flag.list(GlobalFlags.format, GlobalFlags.hex) {  // Turns their ETCDCTL_ variables into flags.
-      guard let value = environment[flag.variable], !value.bytes.isEmpty else { continue }
+    for (variable, flag) in Self.outputFlags {  // Turns their ETCDCTL_ variables into flags.
+      guard let value = environment[variable], !value.bytes.isEmpty else { continue }
       let flagWords = flag.needsValue ? [Word("--\(flag.name)"), value] : [Word("--\(flag.name)=\(value.text)")]
       command = flagWords + command
     }
@@ -66,7 +67,9 @@ package struct PastedCommand: Sendable {
       } else if word.text == "-u" {  // `sudo -u USER`
         words = words.dropFirst()
       } else if !Self.prefixes.contains(word.text) {
-        return word.text.split(separator: "/").last.flatMap { ProgramName(rawValue: String($0)) }
+        return word.bytes.split(separator: UInt8(ascii: "/")).last.flatMap {
+          ProgramName(rawValue: String(decoding: $0, as: UTF8.self))
+        }
       }
     }
     return nil
@@ -75,6 +78,7 @@ package struct PastedCommand: Sendable {
   private mutating func removingConnectionFlags(
     from words: ArraySlice<Word>, of program: ProgramName, _ table: CommandTable
   ) -> [Word] {
+    guard words.contains(where: \.looksLikeFlag) else { return Array(words) }
     var remaining = words
     var kept: [Word] = []
     while let word = remaining.popFirst() {
@@ -116,6 +120,8 @@ package struct PastedCommand: Sendable {
 
   /// Expands etcdctl's abbreviations such as `compact`, and adds `--range` to `del A B`.
   private mutating func translatedFromEtcdctl(_ typed: [Word], _ table: CommandTable) -> [Word] {
+    // Most lines need no translation, and so needn't be parsed twice.
+    if let command = typed.first.flatMap({ table.singleWordCommands[$0.bytes] }), command.name != "del" { return typed }
     let etcdctl = table.forEtcdctl
     guard let parsed = try? etcdctl.parse(typed) else { return typed }
     var words = typed

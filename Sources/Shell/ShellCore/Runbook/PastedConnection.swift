@@ -17,17 +17,20 @@ struct PastedConnection {
   /// True if an `export` line has set a connection variable.
   private let hasExportedVariables: Bool
 
+  /// Nil if the line has no connection flag or variable, and so agrees with any session.
+  ///
   /// - Parameter expand: replaces the variables in a value.
-  init(
+  init?(
     environment: [String: Word], flags: [(flag: Flag, value: Word)], in session: Session,
     exported: [String: Word], expand: (Word) -> Word?
   ) throws(ShellError) {
+    guard !flags.isEmpty || environment.keys.contains(where: { Self.flagsByVariable[$0] != nil }) else { return nil }
     self.session = session
-    hasExportedVariables = exported.keys.contains { Self.flag(forVariable: $0) != nil }
+    hasExportedVariables = exported.keys.contains { Self.flagsByVariable[$0] != nil }
     let fromEnvironment = environment.sorted { $0.key < $1.key }.compactMap { name, value in
-      Self.flag(forVariable: name).map { (flag: $0, value: value) }
+      Self.flagsByVariable[name].map { (flag: $0, value: value) }
     }
-    variableNames = environment.keys.filter { Self.flag(forVariable: $0) != nil }.sorted()
+    variableNames = environment.keys.filter { Self.flagsByVariable[$0] != nil }.sorted()
     for source in [fromEnvironment, flags] {  // Flags come last, so that they override the environment.
       var values = FlagValues()
       // Drop the password, also from `USER:PASSWORD`, because the session is already logged in.
@@ -51,10 +54,13 @@ struct PastedConnection {
     if sshValue != nil, context == nil { requested.retarget(to: requested.endpoints) }
   }
 
-  private static func flag(forVariable name: String) -> Flag? {
+  private static let flagsByVariable: [String: Flag] = {
     let flags = GlobalFlags.connection.filter { flag in GlobalFlags.withVariable.contains { $0.name == flag.name } }
-    return flags.first { $0.variable == name } ?? V2GlobalFlags.successor(ofVariable: name)
-  }
+    let v2Pairs = V2GlobalFlags.flags.compactMap { flag in
+      V2GlobalFlags.successor(ofVariable: flag.variable).map { (flag.variable, $0) }
+    }
+    return Dictionary(flags.map { ($0.variable, $0) } + v2Pairs) { first, _ in first }
+  }()
 
   /// Throws an error that says how to connect, unless the session already uses the requested cluster and user.
   ///

@@ -64,13 +64,15 @@ package struct Runbook: Sendable {
           "Bash would store another value, because of \(difference.syntax)",
           remedy: difference.remedy, at: difference.word, repetition: .once))
     }
-    let needsSameEndpoints =
-      layers.contains { Self.memberCommands.contains($0.command.name) }
-      && !line.statement.words.contains { $0.text == "--cluster" }
     let requested = try PastedConnection(
       environment: pasted.environment, flags: pasted.connectionFlags, in: connected ?? session,
       exported: session.script.exported, expand: expanded)
-    if connected != nil { try await requested.verify(needsSameEndpoints: needsSameEndpoints) }
+    if let requested, connected != nil {
+      let needsSameEndpoints =
+        layers.contains { Self.memberCommands.contains($0.command.name) }
+        && !line.statement.words.contains { $0.text == "--cluster" }
+      try await requested.verify(needsSameEndpoints: needsSameEndpoints)
+    }
     if pasted.isRangeImplied, let keys = layers.first?.words, keys.count == 2, !keys[1].bytes.isEmpty {
       let message = Warning.impliedRange(from: Quoting.quoted(keys[0].bytes), to: Quoting.quoted(keys[1].bytes))
       session.note(Warning(message, at: keys[1], repetition: .once))
@@ -92,7 +94,7 @@ package struct Runbook: Sendable {
       try await PastedConnection(
         environment: session.script.exported, flags: [], in: connected, exported: session.script.exported,
         expand: expanded
-      )
+      )?
       .verify(needsSameEndpoints: false)
     } catch  where !session.isTypedAtPrompt {
       try session.warn(

@@ -183,5 +183,5 @@ extension SecretFinder {
 
 extension Word {
   /// True if the whole word is `$NAME`.
-  var isVariable: Bool { references.first?.place == bytes.indices }
+  var isVariable: Bool { bytes.first == UInt8(ascii: "$") && references.first?.place == bytes.indices }
 }
