@@ -32,20 +32,24 @@ package struct LineDifference {
     let tail = zip(old[head...].reversed(), new[head...].reversed()).prefix { $0 == $1 }.count
     let oldMiddle = old[head..<(old.count - tail)]
     let newMiddle = new[head..<(new.count - tail)]
-    let hasOnlyOneSide = oldMiddle.isEmpty || newMiddle.isEmpty
-    let script = hasOnlyOneSide ? nil : EditScript(from: oldMiddle, to: newMiddle)
+    // Count the edits first, because the standard library's comparison takes their square in time, and can't be stopped.
+    let editCount = editCount(from: oldMiddle, to: newMiddle)
+    let haveNothingInCommon = editCount == oldMiddle.count + newMiddle.count
+    // One short text is compared with a much longer one, even if that takes seconds.
+    let editsMax = oldMiddle.count * newMiddle.count <= 4_000_000 ? 50_000 : 5000
+    let isCompared = !haveNothingInCommon && (editCount ?? .max) <= editsMax
     var all: [Line] = []
     all.reserveCapacity(old.count + newMiddle.count + 1)
     all += old[..<head].lazy.map(Line.kept)
-    if let script {
-      all += merged(oldMiddle, newMiddle, by: script)
+    if isCompared {
+      all += merged(Array(oldMiddle), Array(newMiddle))
     } else {
       all += oldMiddle.lazy.map(Line.removed)
       all += newMiddle.lazy.map(Line.added)
     }
     all += old[(old.count - tail)...].lazy.map(Line.kept)
     shorten(&all)
-    if script == nil, !hasOnlyOneSide { all.insert(.notCompared, at: 0) }
+    if !isCompared, !haveNothingInCommon { all.insert(.notCompared, at: 0) }
     return all
   }
 
@@ -94,15 +98,23 @@ package struct LineDifference {
   }
 
   /// All lines of both texts in one list, each marked as removed, added or kept.
-  private static func merged(_ old: ArraySlice<Data>, _ new: ArraySlice<Data>, by script: EditScript) -> [Line] {
+  private static func merged(_ old: [Data], _ new: [Data]) -> [Line] {
+    var removed = Set<Int>()
+    var added = Set<Int>()
+    for change in new.difference(from: old) {
+      switch change {
+      case .remove(let offset, _, _): removed.insert(offset)
+      case .insert(let offset, _, _): added.insert(offset)
+      }
+    }
     var lines: [Line] = []
-    var oldIndex = old.startIndex
-    var newIndex = new.startIndex
-    while oldIndex < old.endIndex || newIndex < new.endIndex {
-      if script.removed.contains(oldIndex - old.startIndex) {
+    var oldIndex = 0
+    var newIndex = 0
+    while oldIndex < old.count || newIndex < new.count {
+      if removed.contains(oldIndex) {
         lines.append(.removed(old[oldIndex]))
         oldIndex += 1
-      } else if script.added.contains(newIndex - new.startIndex) {
+      } else if added.contains(newIndex) {
         lines.append(.added(new[newIndex]))
         newIndex += 1
       } else {

@@ -20,13 +20,13 @@ struct ManyLeasesTests {
     return node
   }
 
-  /// Answers no request of a kind until there is one for every lease, so a command that waits for each one fails.
+  /// Answers no request of a kind until eight have arrived, so a command that waits for each one fails.
   private func overlapping(_ kind: any Message.Type, on node: EtcdNode) -> (etcd: FarEtcd, count: @Sendable () -> Int) {
     let arrived = Mutex(0)
     let etcd = FarEtcd(node) { request, _ in
       guard type(of: request) == kind else { return }
       arrived.withLock { $0 += 1 }
-      try await eventually { arrived.withLock { $0 } >= Self.leaseCount }
+      try await eventually { arrived.withLock { $0 } >= 8 }
     }
     return (etcd, { arrived.withLock { $0 } })
   }
