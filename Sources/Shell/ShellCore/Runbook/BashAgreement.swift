@@ -67,6 +67,7 @@ struct BashAgreement {
 
   /// Checks only that Bash would see one word. That is enough for a value that etch ignores or merely compares.
   static func checkIsOneWord(_ word: Word, allowing signs: String = "") throws(Difference) {
+    if word.isPlainLiteral { return }
     let text = BashText([word])
     if let expansion = text.expansions.last, !text.isComplete { throw difference(for: expansion, in: word) }
     guard let start = text.unquoted.firstIndex(where: { !isWordCharacter($0) && !signs.utf8.contains($0) }) else {
