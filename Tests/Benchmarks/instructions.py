@@ -76,8 +76,8 @@ class Count:
 
 COUNTS = [
     Count("A piped `put` of a new key in memory", piped_put, budget=48_500),
-    Count("A piped `put` with two variables", partial(piped_line, PUT_WITH_VARIABLES), budget=100_000),
-    Count("A piped `etcdctl put` line", partial(piped_line, ETCDCTL_PUT), budget=150_000),
+    Count("A piped `put` with two variables", partial(piped_line, PUT_WITH_VARIABLES), budget=96_000),
+    Count("A piped `etcdctl put` line", partial(piped_line, ETCDCTL_PUT), budget=140_000),
     Count("A put of a new key in `etch serve`, 1 x 1", served_put, budget=125_000),
     Count("A script of one `put` in memory, from start to exit", start, budget=18_800_000),
 ]

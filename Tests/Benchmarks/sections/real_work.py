@@ -70,7 +70,7 @@ def interleaved_import(section: Section) -> Iterator[list[Row]]:
         file.write_text("".join(json.dumps({"key": name, "value": "1"}) + "\n" for name in names))
         with programs.cluster("etcd") as etcd, Prompt(programs.client("etch", etcd.leader().endpoint)) as prompt:
             before = etcd.cpu_seconds()
-            prompt.type(f"import {file} -y\r", "same already")
+            prompt.type(f"import {file} -y\r", "0 unchanged")
             prompt.type("get /none --count-only -w fields\r", '"Count"')
             figures = {SHELL_CPU: cpu_seconds(prompt.process.pid), ETCD_CPU: etcd.cpu_seconds() - before}
             etcd.leader().require_keys("/metrics/", count)
