@@ -55,7 +55,8 @@ extension Command {
       A file is replaced only when the export is complete, and keeps its owner and permissions. A new file is readable
       only by its owner. If the destination is a pipe or a device, etch writes each key as soon as it is read.
 
-      If no key has the prefix, etch protects the file's contents. Add --allow-empty to discard them. See `help files`.
+      An empty export needs --allow-empty to overwrite a file. A script or single command may instead keep the earlier
+      export as FILE.before-empty, and empty the file. See `help files`.
       """,
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "export ''", "export /app/ --format yaml"],
     effects: [.readsKeys, .backsUp, .writesFiles],
