@@ -87,6 +87,16 @@ struct SeparatorTests {
   func checked(arguments: String, expected: String) async throws {
     let outcome = try await run(":set strict on\nlet v = !echo \(arguments) | cat\nlet v").0
     #expect(outcome.status == 0 && outcome.output == expected + "\n", "\(outcome)")
+    let stored = try await run("get /app/port | echo \(arguments) | cat | put /a\nget /a").0
+    #expect(stored.status == 0 && stored.output.contains("/a\n\(expected)\n"), "\(stored)")
+  }
+
+  @Test(
+    "As in 0.9.0, a line is neither checked nor waited for after arithmetic or text that resembles other syntax",
+    arguments: ["false $((1)) | cat", "false '[[' | cat", "false 'f()' &\n!wait", "false $((1)) &\n!wait"])
+  func unchecked(line: String) async throws {
+    let (outcome, keys) = try await run(":set strict on\n!\(line)\nput /a 1")
+    #expect(outcome.status == 0 && keys == ["/a"], "\(outcome)")
   }
 
   @Test(

@@ -22,7 +22,9 @@ struct SystemLineOutline: Sendable {
     var blockStarts: [Int] = []
   }
 
-  init(_ text: String) {
+  /// - Parameter isThorough: also looks for pipes after `$((…))`, and after quoted text that resembles unsupported syntax.
+  ///   Only `| put` does so, because existing scripts rely on such lines not being checked or waited for.
+  init(_ text: String, isThorough: Bool = false) {
     let bytes = Array(text.utf8) + [UInt8(ascii: "\n")]
     var levels = [Level(listStart: 0, commandStart: 0)]
     var scanner = SystemLineScanner()
@@ -37,9 +39,9 @@ struct SystemLineOutline: Sendable {
       let previousByte = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
       if let depth = arithmeticDepth, scanner.depth < depth { arithmeticDepth = nil }
       if arithmeticDepth == nil, unsupportedStarts.contains(index) {
-        if previousByte == UInt8(ascii: "$"), bytes[index...].starts(with: "((".utf8) {
+        if isThorough, previousByte == UInt8(ascii: "$"), bytes[index...].starts(with: "((".utf8) {
           arithmeticDepth = scanner.depth + 1
-        } else if !scanner.isInText {
+        } else if !isThorough || !scanner.isInText {
           isUnsupported = true
         }
       }
