@@ -21,7 +21,9 @@ struct StoredRecordTests {
     ])
   func sameKey(setting: String, lines: String) async throws {
     let (outcome, isWritten) = try await run(lines, with: setting)
-    #expect(outcome.status == 128 && outcome.errors.contains("whole record") && !isWritten, "\(outcome)")
+    #expect(outcome.errors.contains("whole record"), "\(outcome)")
+    let isOnlyNote = setting == "output yaml"
+    #expect(outcome.status == (isOnlyNote ? 0 : 128) && isWritten == isOnlyNote, "\(outcome)")
   }
 
   @Test(
