@@ -120,9 +120,12 @@ private struct HistoryPrinter {
         invocation.console.writeRaw(head + tail + "\n")
       } else if invocation.feedsPagerOrSearch {
         invocation.willPrint([entry.kv])
-        let label = "\(Quoting.pastable(entry.kv.key))@\(entry.revision) \(entry.type.name)\(writer)"
-        let value = entry.type == .put ? " \(invocation.singleLine(of: entry.kv.value))" : ""
-        return invocation.console.writeLine(label + value)
+        let version = "\(Quoting.pastable(entry.kv.key))@\(entry.revision)"
+        let lines = entry.type == .put ? invocation.searchableLines(of: entry.kv.value) : []
+        invocation.console.writeLine(
+          (["\(version) \(entry.type.name)\(writer)"] + lines.prefix(1)).joined(separator: " "))
+        for line in lines.dropFirst() { invocation.console.writeLine("\(version) \(line)") }
+        return
       } else {
         invocation.console.writeLine(name + Array(" \(entry.type.name)\(writer)".utf8))
       }

@@ -44,8 +44,17 @@ extension Invocation {
     return !programs.contains { Self.jsonTools.contains(String($0.split(separator: "/").last ?? "")) }
   }
 
+  /// The lines of a text as they are stored, because a search would miss escaped quotes. Other values take one line.
+  package func searchableLines(of value: Data) -> [String] {
+    let text = Quoting.pastable(value, keepsLines: true)
+    guard text.utf8.elementsEqual(value), KubernetesObject(value) == nil else { return [singleLine(of: value)] }
+    var lines = text.split(separator: "\n", omittingEmptySubsequences: false)
+    if lines.count > 1, lines.last == "" { lines.removeLast() }
+    return lines.map(String.init)
+  }
+
   /// A value without line breaks.
-  package func singleLine(of value: Data) -> String {
+  private func singleLine(of value: Data) -> String {
     let object = session.settings.decodesValues ? KubernetesObject(value) : nil
     return (try? object?.document.sorted.json()) ?? Quoting.pastable(value)
   }

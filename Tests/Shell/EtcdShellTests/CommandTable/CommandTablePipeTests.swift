@@ -97,13 +97,16 @@ struct CommandTablePipeTests {
     await stage.session.end()
   }
 
-  @Test("log gives a search one line for each event, and other programs the value on its own line")
+  @Test("log gives a search the revision on each line, and other programs the value on its own line")
   func log() async throws {
     let stage = try await makeStage()
-    await stage.run("put /app/port $'80\\n82'\ndel /app/port")
+    await stage.run("put /app/port $'80\\nit\\'s 82\\n'\ndel /app/port")
     #expect(
       try await piped("log /app/port", to: "grep @", on: stage)
-        == ["/app/port@3 PUT 8080", "/app/port@4 PUT 8081", #"/app/port@6 PUT $'80\n82'"#, "/app/port@7 DELETE"])
+        == [
+          "/app/port@3 PUT 8080", "/app/port@4 PUT 8081", "/app/port@6 PUT 80", "/app/port@6 it's 82",
+          "/app/port@7 DELETE",
+        ])
     #expect(try await piped("log /app/owner", to: "tail -1", on: stage) == ["me"])
     #expect(try await piped("log /app/owner", to: "grep me | sh -c 'cat; : | jq 2>&-; true'", on: stage) == ["me"])
     await stage.session.end()
