@@ -21,8 +21,6 @@ public final class LogWriter {
   public let folder: String
   /// The bytes of records appended since the log was opened.
   public private(set) var byteCount = 0
-  /// The space that new segments leave free.
-  public var spareRoom: SpareRoom?
   let disk: any Disk
   let segmentSize: Int
   /// Oldest first. The last one is the tail.
@@ -90,8 +88,7 @@ public final class LogWriter {
   /// used as it is, because it may be a mount point, which can be neither created nor renamed.
   /// - Parameter records: the first batch, which must include the metadata.
   public static func create(
-    _ folder: String, on disk: any Disk, _ records: [LogRecord], segmentSize: Int = LogWriter.segmentSize,
-    leaving room: SpareRoom? = nil
+    _ folder: String, on disk: any Disk, _ records: [LogRecord], segmentSize: Int = LogWriter.segmentSize
   ) throws(LogError) -> LogWriter {
     try withLogError { () throws(DiskError) in
       try disk.createDirectory(folder)
@@ -101,12 +98,10 @@ public final class LogWriter {
       var bytes: [UInt8] = []
       Frame.encode(.checksum, [], chain: &chain, into: &bytes)
       for record in records { Frame.encode(record.kind, record.payload, chain: &chain, into: &bytes) }
-      let tail = try create(segment, holding: bytes, in: folder, on: disk, segmentSize, leaving: room)
-      let writer = LogWriter(
+      let tail = try create(segment, holding: bytes, in: folder, on: disk, segmentSize)
+      return LogWriter(
         folder: folder, disk: disk, segmentSize: segmentSize, segments: [segment], tail: tail, position: bytes.count,
         chain: chain, metadata: records.last { $0.kind == .metadata }, state: records.last { $0.kind == .state })
-      writer.spareRoom = room
-      return writer
     }
   }
 
@@ -148,6 +143,22 @@ public final class LogWriter {
   /// The number of bytes to append until the tail is full or reaches the next multiple of `size`, whichever is first.
   public func distanceToMultiple(of size: Int) -> Int { min(size - position % size, segmentSize - position) }
 
+  /// The preallocated bytes that the tail can give back.
+  ///
+  /// - Parameter keepingHalf: true to leave room for half of the records that would still fit into the segment.
+  public func spareByteCount(keepingHalf: Bool) -> Int {
+    guard failure == nil, let size = try? tail.size() else { return 0 }
+    return max(0, size - (keepingHalf ? max(position, (position + segmentSize) / 2) : position))
+  }
+
+  /// Frees up to this much of the tail's preallocated space. Beyond the rest, the tail grows with its writes.
+  public func giveBack(byteCount: Int) {
+    guard spareByteCount(keepingHalf: false) > 0, let size = try? tail.size() else { return }
+    let end = max(position, size - byteCount)
+    zeroedEnd = min(zeroedEnd, end)
+    try? tail.truncate(to: end)
+  }
+
   public func close() {
     tail.close()
   }
@@ -182,7 +193,7 @@ public final class LogWriter {
     Frame.encode(.checksum, [], chain: &chain, into: &bytes)
     if let metadata { Frame.encode(.metadata, metadata.payload, chain: &chain, into: &bytes) }
     if let state { Frame.encode(.state, state.payload, chain: &chain, into: &bytes) }
-    let next = try Self.create(segment, holding: bytes, in: folder, on: disk, segmentSize, leaving: spareRoom)
+    let next = try Self.create(segment, holding: bytes, in: folder, on: disk, segmentSize)
     tail.close()
     tail = next
     segments.append(segment)
@@ -192,12 +203,12 @@ public final class LogWriter {
 
   /// Creates a segment and opens it. After a crash, it exists with its head or not at all.
   private static func create(
-    _ segment: Segment, holding head: [UInt8], in folder: String, on disk: any Disk, _ segmentSize: Int,
-    leaving room: SpareRoom?
+    _ segment: Segment, holding head: [UInt8], in folder: String, on disk: any Disk, _ segmentSize: Int
   ) throws(DiskError) -> any DiskFile {
     let temporary = "\(folder)/\(segment.sequence).tmp"
     let file = try disk.open(temporary, .create)
-    disk.preallocate(file, to: segmentSize, leaving: room)
+    // Ignore a failure, because a disk without room for a whole segment may still have room for the next entries.
+    try? file.preallocate(segmentSize)
     try file.write(head, at: 0)
     try file.sync()
     file.close()

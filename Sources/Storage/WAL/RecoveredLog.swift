@@ -1,9 +1,9 @@
 import DiskIO
 import Platform
 
-/// A log that has been read and locked. Its files are unchanged until ``resume(leaving:)``.
+/// A log that has been read and locked. Its files are unchanged until ``resume()``.
 public struct RecoveredLog {
-  /// The path at which ``resume(leaving:)`` backs up a torn batch, one that a crash left incomplete; nil if there is none.
+  /// The path at which ``resume()`` backs up a torn batch, one that a crash left incomplete; nil if there is none.
   public let brokenCopy: String?
   private let writer: LogWriter
   private let tail: any DiskFile  // The last segment.
@@ -66,19 +66,17 @@ public struct RecoveredLog {
   }
 
   /// Cuts off a batch that a crash left incomplete, and opens the log for appending.
-  public func resume(leaving room: SpareRoom? = nil) throws(LogError) -> LogWriter {
+  public func resume() throws(LogError) -> LogWriter {
     try withLogError { () throws(DiskError) in
       if let brokenCopy {
         try copyLastBatch(to: brokenCopy)
         try tail.truncate(to: lastBatch.upperBound)
         try tail.sync()
       }
-      if lastBatch.upperBound < writer.segmentSize {
-        writer.disk.preallocate(tail, to: writer.segmentSize, leaving: room)
-      }
+      // Ignore a failure to preallocate: the log can still be read, and a later append reports a full disk.
+      if lastBatch.upperBound < writer.segmentSize { try? tail.preallocate(writer.segmentSize) }
       try rewriteLastBatch()
     }
-    writer.spareRoom = room
     return writer
   }
 

@@ -29,6 +29,23 @@ import Testing
     let output = try await Self.run(script)
     #expect(output.status == 0, "\(output)")
   }
+
+  @Test(
+    "Writes continue after another program has filled a disk that had little room for a checkpoint", .needsLoopDevice)
+  func filledByOthers() async throws {
+    let script = """
+      head -c 1000000 /dev/zero | tr '\\0' x >value
+      {
+        for key in $(seq 40); do echo "put $key < value"; done
+        for revision in $(seq 42 66); do printf 'put k < value\\ncompaction %d\\n' $revision; done
+        echo '!cat /dev/zero >disk/other; sync -f disk; cat /dev/zero >>disk/other; true'
+        for _ in 1 2 3 4 5; do echo 'put k < value'; done
+      } >writes.etch
+      "$0" --data-dir disk/d -f writes.etch >/dev/null
+      """
+    let output = try await Self.run(script)
+    #expect(output.status == 0, "\(output)")
+  }
 }
 
 extension Trait where Self == ConditionTrait {

@@ -131,4 +131,18 @@ import Testing
     let output = try await run(script, "\(FreePort.pick())", "\(isRestored)")
     #expect(output.status == 0, "\(output)")
   }
+
+  @Test("A deleted database that the keys have outgrown gets the WAL's preallocated space")
+  func databaseTakesPreallocation() async throws {
+    let script = """
+      serve $2
+      for key in $(seq 12); do "$0" --endpoints 127.0.0.1:$2 put new$key <value >/dev/null; done
+      leave 1000000
+      rm disk/d/member/snap/db
+      trap - EXIT; kill $!; wait $!
+      test -e disk/d/member/snap/db
+      """
+    let output = try await run(script, "\(FreePort.pick())")
+    #expect(output.status == 0, "\(output)")
+  }
 }

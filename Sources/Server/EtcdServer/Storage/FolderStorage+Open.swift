@@ -74,8 +74,7 @@ extension FolderStorage {
         if lock == nil { lock = try Self.lock(folder, on: disk) }
       }
       let metadata = LogRecord(.metadata, serialized(identity))
-      let room = spareRoom(in: folder, afterCheckpointOf: 0)
-      log = .open(try createLog(walDirectory, with: metadata, message, on: disk, segmentSize, leaving: room))
+      log = .open(try createLog(walDirectory, with: metadata, message, on: disk, segmentSize))
       _ = try? history.add(metadata)
     }
     if checkpoint == nil, history.beginsWithRestore {
@@ -207,8 +206,7 @@ extension FolderStorage {
   }
 
   private static func createLog(
-    _ walDirectory: String, with metadata: LogRecord, _ message: String, on disk: any Disk, _ segmentSize: Int,
-    leaving room: SpareRoom
+    _ walDirectory: String, with metadata: LogRecord, _ message: String, on disk: any Disk, _ segmentSize: Int
   ) throws(EtcdError) -> LogWriter {
     // Check again, because the first check of a new directory ran before the lock was taken.
     if try holdsLog(walDirectory, message, on: disk) {
@@ -217,8 +215,7 @@ extension FolderStorage {
         remedy: "try again")
     }
     return try mapLogError(message) { () throws(LogError) in
-      try LogWriter.create(
-        walDirectory, on: disk, [metadata, emptySnapshotRecord], segmentSize: segmentSize, leaving: room)
+      try LogWriter.create(walDirectory, on: disk, [metadata, emptySnapshotRecord], segmentSize: segmentSize)
     }
   }
 }

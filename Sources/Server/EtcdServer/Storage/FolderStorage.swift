@@ -102,13 +102,6 @@ public final class FolderStorage: Storage, @unchecked Sendable {
   package static func checkpointPath(_ folder: String) -> String { "\(snapshotDirectory(folder))/db" }
   package static func lockPath(_ folder: String) -> String { "\(folder)/member/lock" }
 
-  /// The space to keep free for the checkpoint that follows one of this size. Until then, the state can grow.
-  package static func spareRoom(in folder: String, afterCheckpointOf size: Int) -> SpareRoom {
-    SpareRoom(in: snapshotDirectory(folder), byteCount: spareBytes(afterCheckpointOf: size))
-  }
-
-  private static func spareBytes(afterCheckpointOf size: Int) -> Int { size + checkpointLogSize }
-
   public func beginWriting(_ recovered: Checkpoint?) throws(EtcdError) {
     let writer: LogWriter
     do { writer = try self.openWriter() } catch { throw isFull ? error.withRestartAdvice : error }
@@ -135,8 +128,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         }
       }
       let writer: LogWriter
-      let room = Self.spareRoom(in: folder, afterCheckpointOf: lastCheckpoint.size + bytesSinceCheckpoint)
-      do throws(LogError) { writer = try recovered.resume(leaving: room) } catch { throw recordFailure(message, error) }
+      do throws(LogError) { writer = try recovered.resume() } catch { throw recordFailure(message, error) }
       if let copy = recovered.brokenCopy {
         logger.warning("removed an incomplete write from the end of the WAL", metadata: ["copy": "\(copy)"])
       }
@@ -210,7 +202,6 @@ public final class FolderStorage: Storage, @unchecked Sendable {
 
   public func checkpointIfDue(_ state: ClusterState, at position: LogPosition) {
     guard case .open(let writer) = log else { return }
-    writer.spareRoom?.byteCount = Self.spareBytes(afterCheckpointOf: Checkpoint.generousSize(of: state))
     if let released = recordCheckpoint() ?? releaseEarlierRuns(from: writer) { removeInBackground(released) }
     guard !checkpoints.isWriting else { return }
     let isDueBySize =
@@ -239,6 +230,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       checkpoints.allowRelease(upTo: position.index)
     }
     if let released = makeRoom(for: state, in: writer) { removeInBackground(released) }
+    giveBackPreallocation(of: writer, for: state)
     let isTimed = !isDue && failure == nil  // Only the timer has asked for this checkpoint, and it isn't a retry.
     if !isTimed { resetCheckpointTriggers(of: state, at: position) }
     checkpoints.begin(Checkpoint(state: state, position: position), isTimed: isTimed)
@@ -251,6 +243,21 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     let canFit = Double(size - releasableBytes) <= disk.freeBytesBesideWAL ?? .infinity
     attemptedCheckpointSize = canFit ? size : 0
     return excessSegmentCount > 0 ? release(from: writer) : nil
+  }
+
+  /// Lets a checkpoint that can't fit have space that the WAL has preallocated. That space also keeps the node running on
+  /// a full disk, so it is given only to save the data, or in part if the checkpoint will free an older segment.
+  private func giveBackPreallocation(of writer: LogWriter, for state: ClusterState) {
+    let freesSegment =
+      writer.segmentCount > 1 && !retention.keepsEverything && pendingRemovalCount.load(ordering: .acquiring) == 0
+    guard freesSegment || disk.isDataAtRisk, let space = disk.space(at: Self.snapshotDirectory(folder)),
+      space.fileSystemID == disk.space(at: writer.folder)?.fileSystemID,
+      space.writableBytes < Double(Checkpoint.generousSize(of: state))
+    else { return }
+    let room = Int(space.writableBytes)
+    let spare = writer.spareByteCount(keepingHalf: !disk.isDataAtRisk)
+    guard room + spare >= Checkpoint.estimatedSize(of: state) else { return }
+    writer.giveBack(byteCount: min(spare, Checkpoint.generousSize(of: state) - room))
   }
 
   /// How many segments must go to leave room for the next segment, a checkpoint, and a backup of the checkpoint's size.
@@ -364,6 +371,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         let mayStillMisleadEtcd = needsFixForEtcd && lastCheckpoint.failure != nil
         let isDue = checkpoints.placedIndex < lastChangeIndex || mayStillMisleadEtcd
         if let checkpoint, isDue || disk.isCheckpointMissing, disk.allowsCheckpoints {
+          if disk.isDataAtRisk { giveBackPreallocation(of: writer, for: checkpoint.state) }
           checkpoints.write(checkpoint, isLast: true)
         }
         remove(recordCheckpoint() ?? release(from: writer))

@@ -44,9 +44,8 @@ extension SnapshotRestore {
 
       try disk.createDirectory(FolderStorage.snapshotDirectory(folder))
       let path = FolderStorage.checkpointPath(folder)
-      let size = try writeBackend(to: path + ".tmp", membership, position, on: disk, from: snapshotDisk ?? disk)
-      let room = FolderStorage.spareRoom(in: folder, afterCheckpointOf: size)
-      try writeLog(localMember, clusterID, membership, position, on: disk, leaving: room)
+      try writeBackend(to: path + ".tmp", membership, position, on: disk, from: snapshotDisk ?? disk)
+      try writeLog(localMember, clusterID, membership, position, on: disk)
       let marker = SnapshotMarker(position: position, membership: membership)
       try disk.replace("\(FolderStorage.snapshotDirectory(folder))/\(marker.fileName)", with: marker.bytes)
       // Put the database in place last, so that a node refuses the directory of an interrupted restore.
@@ -105,10 +104,9 @@ extension SnapshotRestore {
     initialMembers.map { Member($0, clusterToken: clusterToken) }.sorted { $0.id < $1.id }
   }
 
-  /// - Returns: the file's size.
   private func writeBackend(
     to path: String, _ membership: Membership, _ position: LogPosition, on disk: any Disk, from snapshotDisk: any Disk
-  ) throws -> Int {
+  ) throws {
     let source = try snapshotDisk.open(snapshot, .read)
     defer { source.close() }
     let reader = try BoltReader(source)
@@ -140,7 +138,7 @@ extension SnapshotRestore {
         }
       }
     }
-    return try writer.finish()
+    _ = try writer.finish()
   }
 
   /// Copies all records, and adds one that raises the revision.
@@ -186,8 +184,7 @@ extension SnapshotRestore {
   }
 
   private func writeLog(
-    _ localMember: Member, _ clusterID: UInt64, _ membership: Membership, _ position: LogPosition, on disk: any Disk,
-    leaving room: SpareRoom
+    _ localMember: Member, _ clusterID: UInt64, _ membership: Membership, _ position: LogPosition, on disk: any Disk
   ) throws {
     var metadata = LogMetadata()
     metadata.nodeID = localMember.id
@@ -204,6 +201,6 @@ extension SnapshotRestore {
     let marker = SnapshotMarker(position: position, membership: membership)
     records.append(LogRecord(.snapshot, serialized(marker.logRecord)))
     try disk.createDirectory(PosixDisk.folder(of: walDirectory))
-    try LogWriter.create(walDirectory, on: disk, records, leaving: room).close()
+    try LogWriter.create(walDirectory, on: disk, records).close()
   }
 }
