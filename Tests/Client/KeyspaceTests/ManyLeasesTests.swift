@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import Keyspace
+@testable import ShellCore
 @testable import ShellTestSupport
 
 @Suite("Commands on keys with many leases", .timeLimit(.minutes(5)))
@@ -104,19 +105,32 @@ struct ManyLeasesTests {
     #expect(writer.stopRenewingLeases().first == ["/lost".data])
   }
 
-  /// Reports a TTL of one second for a new lease, so that renewals are due soon, although the lease lasts.
+  @Test("warn if a lease ends during an import", arguments: [false, true])
+  func lostKeys(treatsWarningsAsErrors: Bool) async throws {
+    let file = folder.file("keys.ndjson")
+    try await CapturedSession(try EtcdNode.boot()).run("put /lost 1 --ttl 1h\nexport / \(file)")
+    let shell = CapturedSession(ShortLeases(base: try EtcdNode.boot(), ttl: 0))
+    if treatsWarningsAsErrors { try await shell.run(":set warnings-as-errors on") }
+    let result = try? await shell.run("import \(file)")
+    shell.session.console.flush()
+    #expect((result == nil) == treatsWarningsAsErrors)
+    #expect(shell.sink.errors.contains("could not be renewed in time: /lost"))
+  }
+
+  /// Reports a short TTL for a new lease, so that renewals are due soon, although the lease lasts.
   private final class ShortLeases: EtcdWrapper {
     let base: any Etcd
     let renewalCount = Mutex(0)
+    private let ttl: Int64
 
-    init(base: any Etcd) { self.base = base }
+    init(base: any Etcd, ttl: Int64 = 1) { (self.base, self.ttl) = (base, ttl) }
 
     func call<Request: Message, Response: Message>(
       _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
     ) async throws(EtcdError) -> Response {
       let response = try await base.call(rpc, request, at: endpoint)
       guard var grant = response as? LeaseGrantResponse else { return response }
-      grant.ttl = 1
+      grant.ttl = ttl
       return grant as! Response
     }
 

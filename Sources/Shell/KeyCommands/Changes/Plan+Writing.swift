@@ -34,11 +34,11 @@ extension Plan {
         }
         try await writer.flush()
       } catch {
-        stopRenewingLeases(of: writer)
+        if let loss = stopRenewingLeases(of: writer) { invocation.session.note(loss) }
         let cause = blaming(largest, ifTooLarge: error)
         throw await failure(cause, of: writer, done)
       }
-      stopRenewingLeases(of: writer)
+      if let loss = stopRenewingLeases(of: writer) { invocation.session.warnAfterwards(loss) }
 
       // Report no revisions for an atomic script or a dry run, which has written nothing yet.
       let revisions = invocation.session.settings.writes.isHeldBack ? nil : writer.revisions
@@ -50,11 +50,13 @@ extension Plan {
     }
   }
 
-  private func stopRenewingLeases(of writer: ChangeWriter) {
+  /// - Returns: a warning if keys were lost because their leases ended.
+  private func stopRenewingLeases(of writer: ChangeWriter) -> Warning? {
     let overdue = writer.stopRenewingLeases()
-    guard overdue.count > 0, !invocation.session.settings.writes.isHeldBack else { return }
-    invocation.note(
-      "these keys have probably expired, because their leases could not be renewed in time: \(overdue.listed)")
+    guard overdue.count > 0, !invocation.session.settings.writes.isHeldBack else { return nil }
+    return Warning(
+      "these keys have probably expired, because their leases could not be renewed in time: \(overdue.listed)",
+      remedy: "import them from a machine that is closer to the cluster")
   }
 
   private func informOfSplit(into revisions: ClosedRange<Int64>) {
