@@ -251,13 +251,13 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     let freesSegment =
       writer.segmentCount > 1 && !retention.keepsEverything && pendingRemovalCount.load(ordering: .acquiring) == 0
     guard freesSegment || disk.isDataAtRisk, let space = disk.space(at: Self.snapshotDirectory(folder)),
-      space.fileSystemID == disk.space(at: writer.folder)?.fileSystemID,
-      space.writableBytes < Double(Checkpoint.generousSize(of: state))
+      space.fileSystemID == disk.space(at: writer.folder)?.fileSystemID
     else { return }
-    let room = Int(space.writableBytes)
-    let spare = writer.spareByteCount(keepingHalf: !disk.isDataAtRisk)
-    guard room + spare >= Checkpoint.estimatedSize(of: state) else { return }
-    writer.giveBack(byteCount: min(spare, Checkpoint.generousSize(of: state) - room))
+    let spare = Double(writer.spareByteCount(keepingHalf: !disk.isDataAtRisk))
+    // Don't count on root's reserve, because ext4 reports blocks there that nobody can use.
+    let wanted = Double(Checkpoint.generousSize(of: state)) - space.freeBytes
+    guard wanted > 0, space.writableBytes + spare >= Double(Checkpoint.estimatedSize(of: state)) else { return }
+    writer.giveBack(byteCount: Int(min(spare, wanted)))
   }
 
   /// How many segments must go to leave room for the next segment, a checkpoint, and a backup of the checkpoint's size.
