@@ -35,13 +35,14 @@ extension Invocation {
   var feedsPager: Bool { typedPipeProgram.map(Self.pagers.contains) ?? false }
 
   /// True if a typed pipe begins with a pager or a search, whose results a person usually reads.
-  /// That excludes `| grep … | jq`, which needs the values by themselves.
+  /// That excludes `| grep … | jq` and `| grep ^port`, which need the values by themselves.
   package var feedsPagerOrSearch: Bool {
     guard typedPipeProgram.map(Self.searchTools.contains) == true, let text = typedPipeline?.text else {
       return feedsPager
     }
     let programs = text.split(separator: "|").compactMap { $0.split(whereSeparator: \.isWhitespace).first }
-    return !programs.contains { Self.jsonTools.contains(String($0.split(separator: "/").last ?? "")) }
+    return !text.contains("^")
+      && !programs.contains { Self.jsonTools.contains(String($0.split(separator: "/").last ?? "")) }
   }
 
   /// The lines of a text as they are stored, because a search would miss escaped quotes. Other values take one line.

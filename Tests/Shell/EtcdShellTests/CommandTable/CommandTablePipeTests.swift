@@ -107,6 +107,7 @@ struct CommandTablePipeTests {
           "/app/port@3 PUT 8080", "/app/port@4 PUT 8081", "/app/port@6 PUT 80", "/app/port@6 it's 82",
           "/app/port@7 DELETE",
         ])
+    #expect(try await piped("log /app/owner", to: "grep ^me", on: stage) == ["me"])
     #expect(try await piped("log /app/owner", to: "tail -1", on: stage) == ["me"])
     #expect(try await piped("log /app/owner", to: "grep me | sh -c 'cat; : | jq 2>&-; true'", on: stage) == ["me"])
     await stage.session.end()
