@@ -21,6 +21,8 @@ public final class LogWriter {
   public let folder: String
   /// The bytes of records appended since the log was opened.
   public private(set) var byteCount = 0
+  /// Whether the tail lacks space because of ``lend(byteCount:)``.
+  public private(set) var hasLentSpace = false
   let disk: any Disk
   let segmentSize: Int
   /// Oldest first. The last one is the tail.
@@ -143,20 +145,26 @@ public final class LogWriter {
   /// The number of bytes to append until the tail is full or reaches the next multiple of `size`, whichever is first.
   public func distanceToMultiple(of size: Int) -> Int { min(size - position % size, segmentSize - position) }
 
-  /// The preallocated bytes that the tail can give back.
-  ///
-  /// - Parameter keepingHalf: true to leave room for half of the records that would still fit into the segment.
-  public func spareByteCount(keepingHalf: Bool) -> Int {
-    guard failure == nil, let size = try? tail.size() else { return 0 }
-    return max(0, size - (keepingHalf ? max(position, (position + segmentSize) / 2) : position))
-  }
+  /// The preallocated bytes that the tail can lend, and still hold half of the records that would fit into the segment.
+  public var spareByteCount: Int { max(0, ((try? tail.size()) ?? 0) - max(position, (position + segmentSize) / 2)) }
 
-  /// Frees up to this much of the tail's preallocated space. Beyond the rest, the tail grows with its writes.
-  public func giveBack(byteCount: Int) {
-    guard spareByteCount(keepingHalf: false) > 0, let size = try? tail.size() else { return }
+  /// Frees up to this much of the tail's preallocated space, until ``takeBack(freeByteCount:)``.
+  public func lend(byteCount: Int) {
+    guard failure == nil, byteCount > 0, let size = try? tail.size(), size > position else { return }
     let end = max(position, size - byteCount)
     zeroedEnd = min(zeroedEnd, end)
+    hasLentSpace = true
     try? tail.truncate(to: end)
+  }
+
+  /// Preallocates the lent space again, as far as the disk has room.
+  public func takeBack(freeByteCount: Int) {
+    guard hasLentSpace, failure == nil, let size = try? tail.size() else { return }
+    // Leave a margin, because the file system needs blocks of its own.
+    let end = min(segmentSize, size + freeByteCount - Self.zeroFillSize)
+    // Don't try again after a failure, because each attempt fills an ext4 disk for a moment.
+    let hasFailed = end > size && (try? tail.preallocate(end)) == nil
+    if hasFailed || end == segmentSize { hasLentSpace = false }
   }
 
   public func close() {
@@ -196,6 +204,7 @@ public final class LogWriter {
     let next = try Self.create(segment, holding: bytes, in: folder, on: disk, segmentSize)
     tail.close()
     tail = next
+    hasLentSpace = false
     segments.append(segment)
     position = bytes.count
     zeroedEnd = position

@@ -145,4 +145,19 @@ import Testing
     let output = try await run(script, "\(FreePort.pick())")
     #expect(output.status == 0, "\(output)")
   }
+
+  @Test("The WAL takes back the space that it has lent to a checkpoint")
+  func lentSpaceReturns() async throws {
+    let script = """
+      serve $2
+      for key in $(seq 3); do "$0" --endpoints 127.0.0.1:$2 put new$key <value >/dev/null; done
+      leave 0
+      mv disk/d/member/snap/db disk/moved
+      until [ -e disk/d/member/snap/db ]; do sleep 0.1; done
+      rm disk/other
+      until [ $(stat -c %s "$(ls disk/d/member/wal/*.wal | tail -1)") = 64000000 ]; do sleep 0.1; done
+      """
+    let output = try await run(script, "\(FreePort.pick())")
+    #expect(output.status == 0, "\(output)")
+  }
 }

@@ -204,6 +204,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     guard case .open(let writer) = log else { return }
     if let released = recordCheckpoint() ?? releaseEarlierRuns(from: writer) { removeInBackground(released) }
     guard !checkpoints.isWriting else { return }
+    takeBackPreallocation(of: writer)
     let isDueBySize =
       bytesSinceCheckpoint >= max(checkpointLogSize, lastCheckpoint.size)
       || entriesSinceCheckpoint >= checkpointEntryCount ?? .max
@@ -230,7 +231,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
       checkpoints.allowRelease(upTo: position.index)
     }
     if let released = makeRoom(for: state, in: writer) { removeInBackground(released) }
-    giveBackPreallocation(of: writer, for: state)
+    lendPreallocation(of: writer, for: state)
     let isTimed = !isDue && failure == nil  // Only the timer has asked for this checkpoint, and it isn't a retry.
     if !isTimed { resetCheckpointTriggers(of: state, at: position) }
     checkpoints.begin(Checkpoint(state: state, position: position), isTimed: isTimed)
@@ -245,19 +246,24 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     return excessSegmentCount > 0 ? release(from: writer) : nil
   }
 
-  /// Lets a checkpoint that can't fit have space that the WAL has preallocated. That space also keeps the node running on
-  /// a full disk, so it is given only to save the data, or in part if the checkpoint will free an older segment.
-  private func giveBackPreallocation(of writer: LogWriter, for state: ClusterState) {
+  /// Lends some of the WAL's preallocated space to a checkpoint that may not fit. That space also keeps the node running
+  /// on a full disk, so it is lent only if the checkpoint saves the data or frees an older segment.
+  private func lendPreallocation(of writer: LogWriter, for state: ClusterState) {
     let freesSegment =
       writer.segmentCount > 1 && !retention.keepsEverything && pendingRemovalCount.load(ordering: .acquiring) == 0
     guard freesSegment || disk.isDataAtRisk, let space = disk.space(at: Self.snapshotDirectory(folder)),
       space.fileSystemID == disk.space(at: writer.folder)?.fileSystemID
     else { return }
-    let spare = Double(writer.spareByteCount(keepingHalf: !disk.isDataAtRisk))
+    let spare = Double(writer.spareByteCount)
     // Don't count on root's reserve, because ext4 reports blocks there that nobody can use.
     let wanted = Double(Checkpoint.generousSize(of: state)) - space.freeBytes
     guard wanted > 0, space.writableBytes + spare >= Double(Checkpoint.estimatedSize(of: state)) else { return }
-    writer.giveBack(byteCount: Int(min(spare, wanted)))
+    writer.lend(byteCount: Int(min(spare, wanted)))
+  }
+
+  private func takeBackPreallocation(of writer: LogWriter) {
+    guard writer.hasLentSpace, let freeBytes = disk.freeBytesBesideWAL else { return }
+    writer.takeBack(freeByteCount: Int(min(freeBytes, Double(LogWriter.segmentSize))))
   }
 
   /// How many segments must go to leave room for the next segment, a checkpoint, and a backup of the checkpoint's size.
@@ -371,10 +377,11 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         let mayStillMisleadEtcd = needsFixForEtcd && lastCheckpoint.failure != nil
         let isDue = checkpoints.placedIndex < lastChangeIndex || mayStillMisleadEtcd
         if let checkpoint, isDue || disk.isCheckpointMissing, disk.allowsCheckpoints {
-          if disk.isDataAtRisk { giveBackPreallocation(of: writer, for: checkpoint.state) }
+          if disk.isDataAtRisk { writer.lend(byteCount: LogWriter.segmentSize) }  // No more writes need it.
           checkpoints.write(checkpoint, isLast: true)
         }
         remove(recordCheckpoint() ?? release(from: writer))
+        takeBackPreallocation(of: writer)
         writer.close()
       }
       lock?.close()
