@@ -55,7 +55,11 @@ final class PosixFile: DiskFile {
   func preallocate(_ size: Int) throws(DiskError) {
     #if os(Linux)
       let oldSize = try self.size()
-      let number = posix_fallocate(openDescriptor, 0, off_t(size))
+      var number = posix_fallocate(openDescriptor, 0, off_t(size))
+      // XFS wants free space for the whole range, even for the part that the file has already.
+      if number == ENOSPC, oldSize > 0, size > oldSize {
+        number = posix_fallocate(openDescriptor, off_t(oldSize), off_t(size - oldSize))
+      }
       guard number == 0 else {
         try? truncate(to: oldSize)  // ext4 keeps the blocks that it got before it ran out, which fills the disk.
         throw DiskError(.reserve, path, errno: number)
