@@ -503,7 +503,8 @@ func layer(_ name: String, _ modules: Target...) -> [Target] {
 
 /// Only release builds leave out checks, so that the tests keep them all.
 func optimisations(of module: String) -> [SwiftSetting] {
-  // The program doesn't look for overlapping accesses to a variable. In debug builds, the tests do.
+  // The program doesn't look for overlapping accesses to a variable. In debug builds, the tests do. By
+  // Tests/Benchmarks/instructions.py, a piped put then takes 48,300 instructions instead of 50,500.
   var flags = ["-enforce-exclusivity=unchecked"]
   // Its generic types are used with types of the server, for which the compiler can then optimise them.
   if module == "Replication" { flags.append("-cross-module-optimization") }
