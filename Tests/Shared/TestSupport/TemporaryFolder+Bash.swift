@@ -14,6 +14,15 @@ extension TemporaryFolder {
     }
   }
 
+  /// Creates a program that copies its input, and returns its path.
+  ///
+  /// A child process writes the file. If this process did, a program that another test starts meanwhile would hold it
+  /// open for a moment, and running it would fail with "Text file busy".
+  public func makeCat(named name: String) async throws -> String {
+    _ = try await bash("printf '#!/bin/sh\\nexec cat\\n' >\(name); chmod +x \(name)")
+    return file(name)
+  }
+
   /// Runs a Bash script with this folder as its working and home directory. `etch` is on its PATH, and in `$ETCH`.
   public func bash(
     _ script: String, environment: TestEnvironment.Changes = [:], timeout: Duration = testTimeout * 2

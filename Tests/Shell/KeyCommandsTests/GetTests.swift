@@ -54,8 +54,7 @@ struct GetTests {
   func pipes() async throws {
     let prompt = try await AnsweredPrompt()
     let folder = TemporaryFolder()
-    let jq = try folder.write("#!/bin/sh\nexec cat\n", to: "jq")
-    try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: jq)
+    let jq = try await folder.makeCat(named: "jq")
     let put = "put /registry/pods/a \(quotedPod("a"))"
     try await prompt.type(put)
     func piped(_ line: String) async throws -> String {
@@ -89,8 +88,7 @@ struct GetTests {
   @Test("-o json gives jq the objects, unless it asks for the response")
   func objectsForJQ() async throws {
     let stage = try Stage(on: try EtcdNode.boot(), mode: .prompt)
-    let jq = try stage.folder.write("#!/bin/sh\ncat\n", to: "jq")
-    try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: jq)
+    let jq = try await stage.folder.makeCat(named: "jq")
     let event = #"{"apiVersion":"v1","count":7,"kind":"Event","metadata":{"uid":"1"}}"#
     await stage.run("put /r/a '\(event)'\nput /r/b '\(event)'")
     let copy = stage.folder.file("all.kind")

@@ -72,10 +72,8 @@ struct CommandTablePipeTests {
     let stage = try await makeStage()
     let rows = try await piped("ls -l /app", on: stage)
     #expect(rows.map { $0.split(separator: " ").last } == ["/app/db/", "/app/owner", "/app/port"])
-    try stage.folder.write("#!/bin/sh\nexec cat\n", to: "less")
-    chmod(stage.folder.file("less"), 0o755)
-    let paged = try await piped("ls -l /app", to: stage.folder.file("less"), on: stage)
-    #expect(paged.count == 4 && paged[0].hasPrefix("SIZE  REVISION") && paged[0].hasSuffix("ENTRY"))
+    let paged = try await piped("ls -l /app", to: try await stage.folder.makeCat(named: "less"), on: stage)
+    #expect(paged.count == 4 && paged[0].hasPrefix("SIZE  REVISION") && paged[0].hasSuffix("ENTRY"), "\(paged)")
     #expect(try await piped("time status", on: stage).first?.hasPrefix("node-1  ") == true)
     await stage.session.end()
   }
