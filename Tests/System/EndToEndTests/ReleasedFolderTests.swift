@@ -7,7 +7,7 @@ import Testing
   private static let archives = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Released")
   private static let releases = [
     "bf5c233", "b85f68e", "af80cff", "0.3.0", "fdcdd95", "0.4.0", "ab5751d", "0.5.0", "24d7deca", "0.6.0", "1437bd23",
-    "0.7.0", "7bdf9471", "0.8.0", "a9194517", "0.9.0", "be9d6806",
+    "0.7.0", "7bdf9471", "0.8.0", "a9194517", "0.9.0", "be9d6806", "0.10.0",
   ]
 
   private static let questions = """
