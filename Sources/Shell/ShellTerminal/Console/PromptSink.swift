@@ -13,6 +13,8 @@ package final class PromptSink: Console.Sink {
     var isReading = false
     /// Notices that arrived while a command was running.
     var held: [Notice] = []
+    /// Output that waits until the editor has printed the earlier output; nil at other times.
+    var queued: [(bytes: [UInt8], toErrors: Bool)]?
   }
 
   private let editor: LineEditor
@@ -24,6 +26,8 @@ package final class PromptSink: Console.Sink {
     state.withLock { state in
       if state.isReading {
         editor.print(String(decoding: bytes, as: UTF8.self))
+      } else if state.queued != nil {
+        state.queued?.append((bytes, toErrors))
       } else {
         FileSink().write(bytes, toErrors: toErrors)
       }
@@ -51,16 +55,18 @@ package final class PromptSink: Console.Sink {
   /// Reads a line without showing it.
   package func readSecret(_ prompt: String) async -> String? {
     beginReading()
-    defer { endReading() }
-    return await editor.readSecret(prompt: prompt)
+    let secret = await editor.readSecret(prompt: prompt)
+    await endReading()
+    return secret
   }
 
   /// Reads a line. Output that arrives meanwhile is printed above it.
   package func readLine(_ prompt: @autoclosure @escaping @Sendable () -> Prompt, start: LineStart? = nil) async -> Input
   {
     beginReading()
-    defer { endReading() }
-    return await editor.readLine(prompt: prompt(), start: start)
+    let input = await editor.readLine(prompt: prompt(), start: start)
+    await endReading()
+    return input
   }
 
   private func beginReading() {
@@ -73,5 +79,15 @@ package final class PromptSink: Console.Sink {
     }
   }
 
-  private func endReading() { state.withLock { $0.isReading = false } }
+  /// The editor prints on its own thread, so a direct write could overtake what arrived just as the line ended.
+  private func endReading() async {
+    state.withLock { state in
+      state.isReading = false
+      state.queued = []
+    }
+    await editor.flush()
+    state.withLock { state in
+      for (bytes, toErrors) in state.queued.take() ?? [] { FileSink().write(bytes, toErrors: toErrors) }
+    }
+  }
 }
