@@ -61,11 +61,11 @@ struct ValueTraceTests {
     }
   }
 
-  @Test("No preview, error or echo of a generated script has the password")
-  func scripts() async throws {
-    var random = SeededGenerator(seed: TestSeed.make())
+  @Test("No preview, error or echo of a generated script has the password", arguments: 0..<UInt64(6))
+  func scripts(batch: UInt64) async throws {
+    var random = SeededGenerator(seed: TestSeed.make() &+ batch)
     let folder = TemporaryFolder()
-    for _ in 0..<TestTier.count(merge: 60) {
+    for _ in 0..<TestTier.count(merge: 10) {
       let start = ["/secrets", "DB_PASSWORD", "/rotated"].randomElement(using: &random)!
       let chain = Chain(from: start, isTyped: false, using: &random)
       // Only the end of the script shows that the rotated key has a password.
