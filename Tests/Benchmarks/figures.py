@@ -9,7 +9,7 @@ the README are written by a run of all rows at full scale. A row that fails says
 
 The results are saved after each row. --resume goes on with them, and measures only the rows that failed or are missing.
 
-Needs Linux, valgrind, openssl, sshd, GNU time, kube-apiserver, kubectl, 8 GB of memory and 10 GB of disk. Takes about 45
+Needs Linux, valgrind, openssl, sshd, GNU time, kube-apiserver, kubectl, 8 GB of memory and 10 GB of disk. Takes 20 to 45
 minutes on 2 cores.
 """
 
