@@ -52,7 +52,8 @@ struct EmbeddedTutorialTests {
     try terminal.wait(for: "was deleted, or its lease was revoked")
     _ = try terminal.run("put last 1")
     try await eventually { terminal.output.contains("PUT last@") }
-    let events = terminal.output.matches(of: /\[1\] \S+ (PUT|DELETE) ([a-z]+)\S*@(\d+)/).map {
+    // An event that arrives just as a line ends may be printed after a later one; see `PromptSink.endReading`.
+    let events = terminal.output.matches(of: /\[1\] \S+ (PUT|DELETE) ([a-z]+)\S*@(\d+)/).sorted { $0.3 < $1.3 }.map {
       "\($0.1) \($0.2) \($0.3)"
     }
     #expect(

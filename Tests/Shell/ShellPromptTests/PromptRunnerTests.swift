@@ -1,8 +1,7 @@
-import Foundation
 import TestSupport
 import Testing
 
-@Suite("The prompt's greeting, history, output and end", .timeLimit(.minutes(5)))
+@Suite("The prompt's greeting, history and end", .timeLimit(.minutes(5)))
 struct PromptRunnerTests {
   private let home = TemporaryFolder()
 
@@ -39,25 +38,5 @@ struct PromptRunnerTests {
     let terminal = try prompt()
     terminal.type("member list\rcluster-health\r")
     #expect(try !terminal.wait(for: "cluster is healthy").contains("localhost"))
-  }
-
-  @Test("No output overtakes the events that arrive just as a line ends")
-  func eventOrder() async throws {
-    let etcd = try await RealEtcd.start(.etch)
-    let terminal = try prompt("--endpoints", etcd.clientURL)
-    try terminal.run("watch k -w ndjson &")
-    try terminal.wait(for: "> ")
-
-    // The editor prints nothing while it waits to save the line in the history.
-    let history = open(home.file(".etch_history"), O_RDONLY | O_CLOEXEC)
-    defer { close(history) }
-    try #require(flock(history, LOCK_EX) == 0)
-    terminal.type("put k last; sleep 600\r")
-    try terminal.wait(for: "\n")
-    _ = try await etcd.etch("-c", "repeat 100 put k \(String(repeating: "v", count: 1000))")
-    try #require(flock(history, LOCK_UN) == 0)
-
-    let earlier = try terminal.wait(for: #""version":101}"#)
-    #expect(earlier.contains(#""version":100}"#), "\(earlier.suffix(300))")
   }
 }

@@ -13,8 +13,6 @@ package final class PromptSink: Console.Sink {
     var isReading = false
     /// Notices that arrived while a command was running.
     var held: [Notice] = []
-    /// Output that waits until the editor has printed the earlier output; nil at other times.
-    var queued: [(bytes: [UInt8], toErrors: Bool)]?
   }
 
   private let editor: LineEditor
@@ -26,8 +24,6 @@ package final class PromptSink: Console.Sink {
     state.withLock { state in
       if state.isReading {
         editor.print(String(decoding: bytes, as: UTF8.self))
-      } else if state.queued != nil {
-        state.queued?.append((bytes, toErrors))
       } else {
         FileSink().write(bytes, toErrors: toErrors)
       }
@@ -55,18 +51,16 @@ package final class PromptSink: Console.Sink {
   /// Reads a line without showing it.
   package func readSecret(_ prompt: String) async -> String? {
     beginReading()
-    let secret = await editor.readSecret(prompt: prompt)
-    await endReading()
-    return secret
+    defer { endReading() }
+    return await editor.readSecret(prompt: prompt)
   }
 
   /// Reads a line. Output that arrives meanwhile is printed above it.
   package func readLine(_ prompt: @autoclosure @escaping @Sendable () -> Prompt, start: LineStart? = nil) async -> Input
   {
     beginReading()
-    let input = await editor.readLine(prompt: prompt(), start: start)
-    await endReading()
-    return input
+    defer { endReading() }
+    return await editor.readLine(prompt: prompt(), start: start)
   }
 
   private func beginReading() {
@@ -79,15 +73,7 @@ package final class PromptSink: Console.Sink {
     }
   }
 
-  /// The editor prints on its own thread, so a direct write could overtake what arrived just as the line ended.
-  private func endReading() async {
-    state.withLock { state in
-      state.isReading = false
-      state.queued = []
-    }
-    await editor.flush()
-    state.withLock { state in
-      for (bytes, toErrors) in state.queued.take() ?? [] { FileSink().write(bytes, toErrors: toErrors) }
-    }
-  }
+  /// Direct writes can now overtake output that the editor has yet to print. Waiting for that output here would lose a
+  /// Ctrl-C, because the line's command has no interrupt handler yet.
+  private func endReading() { state.withLock { $0.isReading = false } }
 }
