@@ -63,7 +63,7 @@ struct ValueTraceTests {
 
   @Test("No preview, error or echo of a generated script has the password", arguments: 0..<UInt64(6))
   func scripts(batch: UInt64) async throws {
-    var random = SeededGenerator(seed: TestSeed.make() &+ batch)
+    var random = SeededGenerator(seed: TestSeed.make() &* 6 &+ batch)
     let folder = TemporaryFolder()
     for _ in 0..<TestTier.count(merge: 10) {
       let start = ["/secrets", "DB_PASSWORD", "/rotated"].randomElement(using: &random)!
