@@ -65,7 +65,7 @@ extension Session {
     let isMisspelled = (try? line.command.get()) == nil || error.status == ExitStatus.badArguments
     let isAccepted = lines.allSatisfy { statement in
       let line = Runbook(in: self).read(statement).line
-      return (try? Guards(of: self).checkAllowed(line.command.get())) != nil
+      return (try? Guards(of: self).checkAllowed(line.command.get())) != nil && misplacedCommand(in: line) == nil
     }
     return isMisspelled && isAccepted && lines != [line.statement] ? lines.map(\.text) : nil
   }

@@ -44,6 +44,12 @@ struct CarryOverTests {
     return (outcome, kvs.map { "\(String(decoding: $0.key + [0x3D] + $0.value, as: UTF8.self)) \($0.lease != 0)" })
   }
 
+  @Test("No spelling is offered for a line that the prompt refuses too")
+  func refusedEverywhere() async throws {
+    let outcome = try await run("del /app/port && lock /l true | wc -l | put /new", in: .script).outcome
+    #expect(outcome.status != 0 && !outcome.errors.contains("write it like this"), "\(outcome.errors)")
+  }
+
   @Test("Generated lines leave the same keys, values and leases")
   func generated() async throws {
     var random = SeededGenerator(seed: TestSeed.make())
