@@ -18,7 +18,9 @@ extension Session {
         : "only the prompt accepts this spelling; in a script, write it like this"
       advised.usage = nil
       advised.commands = lines.map { "\(syntax: $0)" }
-    } else if error.status == ExitStatus.commandNotFound, let misplaced = misplacedCommand(in: line) {
+    } else if error.status == ExitStatus.commandNotFound,
+      let misplaced = misplacedCommands(in: line).first(where: { !variables.findsProgramOrBuiltin($0.name) })
+    {
       advised.remedy = misplaced.error.remedy
     } else if error.status == ExitStatus.conditionFailed, !settings.expandsPatterns, error.remedy == nil,
       error.commands.isEmpty, readsDirectoryOrRevision(line)
@@ -37,11 +39,10 @@ extension Session {
     return words.contains { $0.isKeyword("&&") } && !words.contains { $0.isKeyword("||") }
   }
 
-  /// An etch command that the line has passed to the system shell, where it was not found.
-  private func misplacedCommand(in line: Line) -> MisplacedCommand? {
+  /// The etch commands that the line passes to the system shell. The prompt refuses such a line.
+  private func misplacedCommands(in line: Line) -> [MisplacedCommand] {
     let texts = (try? line.command.get())?.layers.compactMap { $0.redirection?.systemText } ?? []
-    return texts.lazy.compactMap { MisplacedCommand(in: $0, self.table, self.settings) }
-      .first { !variables.findsProgramOrBuiltin($0.name) }
+    return texts.compactMap { MisplacedCommand(in: $0, table, settings) }
   }
 
   /// True if the line reads an unquoted key that looks like `DIR/` or `KEY@REVISION`.
@@ -65,7 +66,7 @@ extension Session {
     let isMisspelled = (try? line.command.get()) == nil || error.status == ExitStatus.badArguments
     let isAccepted = lines.allSatisfy { statement in
       let line = Runbook(in: self).read(statement).line
-      return (try? Guards(of: self).checkAllowed(line.command.get())) != nil && misplacedCommand(in: line) == nil
+      return (try? Guards(of: self).checkAllowed(line.command.get())) != nil && misplacedCommands(in: line).isEmpty
     }
     return isMisspelled && isAccepted && lines != [line.statement] ? lines.map(\.text) : nil
   }

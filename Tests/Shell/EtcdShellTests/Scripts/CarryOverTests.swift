@@ -44,10 +44,15 @@ struct CarryOverTests {
     return (outcome, kvs.map { "\(String(decoding: $0.key + [0x3D] + $0.value, as: UTF8.self)) \($0.lease != 0)" })
   }
 
-  @Test("No spelling is offered for a line that the prompt refuses too")
-  func refusedEverywhere() async throws {
-    let outcome = try await run("del /app/port && lock /l true | wc -l | put /new", in: .script).outcome
-    #expect(outcome.status != 0 && !outcome.errors.contains("write it like this"), "\(outcome.errors)")
+  @Test(
+    "No spelling is offered for a line that the prompt refuses too",
+    arguments: [
+      ("del /app/port && lock /l true | wc -l | put /new", "on its own line"),
+      ("cat /app/port > out.txt && rm /app/port", "did you mean `get KEY`"),
+    ])
+  func refusedEverywhere(line: String, remedy: String) async throws {
+    let errors = try await run(line, in: .script).outcome.errors
+    #expect(errors.contains(remedy) && !errors.contains("write it like this"), "\(errors)")
   }
 
   @Test("Generated lines leave the same keys, values and leases")
