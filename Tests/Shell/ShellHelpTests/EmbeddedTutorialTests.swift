@@ -28,10 +28,14 @@ struct EmbeddedTutorialTests {
     try #require(steps.count > 20)
     let terminal = try PseudoTerminal.run(Program.etch, environment: ["NO_COLOR": "1"], columns: 200)
     try terminal.wait(for: "etch:memory>")
-    let preparation = [
-      "watch '' --prefix &", "let lease = lease grant 1200", "put leased 1 --lease $lease", "lock door --ttl 1200 &",
-    ]
-    for line in preparation { try #require(try !terminal.run(line).contains("Error"), "\(terminal.screen.text)") }
+    // The next line's event could overtake one that arrives just as that line ends; see `PromptSink.endReading`.
+    func awaitEvent(_ text: String) async throws { try await eventually { terminal.output.contains(text) } }
+    func prepare(_ lines: String...) throws {
+      for line in lines { try #require(try !terminal.run(line).contains("Error"), "\(terminal.screen.text)") }
+    }
+    try prepare("watch '' --prefix &", "let lease = lease grant 1200", "put leased 1 --lease $lease")
+    try await awaitEvent("PUT leased@")
+    try prepare("lock door --ttl 1200 &")
     for (line, expected) in steps {
       func isAsShown() throws -> Bool {
         let output = try terminal.run(line)
@@ -47,13 +51,14 @@ struct EmbeddedTutorialTests {
 
     #expect(try terminal.run("jobs").contains("holding"), "\(terminal.screen.text)")
     #expect(try !terminal.run("lease revoke $lease --yes").contains("Error"), "\(terminal.screen.text)")
+    try await awaitEvent("DELETE leased@")
     // The holder learns of this deletion only from its own watch, which it opened before the node grew.
     terminal.type("del door/ --prefix --yes\r")
     try terminal.wait(for: "was deleted, or its lease was revoked")
+    try await awaitEvent("DELETE door/")
     _ = try terminal.run("put last 1")
-    try await eventually { terminal.output.contains("PUT last@") }
-    // An event that arrives just as a line ends may be printed after a later one; see `PromptSink.endReading`.
-    let events = terminal.output.matches(of: /\[1\] \S+ (PUT|DELETE) ([a-z]+)\S*@(\d+)/).sorted { $0.3 < $1.3 }.map {
+    try await awaitEvent("PUT last@")
+    let events = terminal.output.matches(of: /\[1\] \S+ (PUT|DELETE) ([a-z]+)\S*@(\d+)/).map {
       "\($0.1) \($0.2) \($0.3)"
     }
     #expect(
