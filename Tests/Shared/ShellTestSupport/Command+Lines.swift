@@ -54,7 +54,7 @@ extension Command {
   /// The command's output on one line, without what differs from run to run.
   func steady(_ output: String) -> String {
     var patterns = [(" +", " "), ("-{4,}", "---"), ("─+", "─")]
-    if place == .lab { patterns.append(("leader|follower", "ROLE")) }
+    if place == .lab { patterns.append(("leader|follower|(pre-)?candidate", "ROLE")) }
     if measures {
       patterns.append((#"\b[0-9a-f]{6,16}\b|[0-9]([0-9.,]*[0-9])?(e-?[0-9]+)?( ?([nµm]?s|[kKMG]?i?B)\b)?"#, "N"))
       // The bars of a histogram.
