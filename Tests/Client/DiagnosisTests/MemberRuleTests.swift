@@ -231,6 +231,50 @@ struct MemberRuleTests {
     #expect(scene.diagnosis.verdict == (isExcused ? .unknown : .degraded))
   }
 
+  enum Symptom: CaseIterable {
+    case lateRead, lateWrite, lateStatus, silentPort, silenceFromTheStart, refusal, timeoutInServer, loneTimeout
+
+    var mayComeFromLink: Bool { [.lateRead, .lateWrite, .lateStatus, .silentPort].contains(self) }
+  }
+
+  @Test(
+    "A timeout is excused only if the first pages of several members were late, and the member responded before them",
+    arguments: [
+      ["a": EtcdError.ConnectionProblem.slowPage], ["a": .slowPage, "b": .unresponsive],
+      ["a": .slowPage, "c": .network], ["a": .slowPage, "b": .refused], ["a": .unresponsive, "b": .unresponsive],
+    ], Symptom.allCases)
+  func timeoutInCongestion(pageProblems: [String: EtcdError.ConnectionProblem], symptom: Symptom) {
+    var scene = Scene()
+    scene["b"].metrics = Scene.page("b", Scene.connections(to: ["a", "c"]))
+    for (name, problem) in pageProblems {
+      scene[name].metrics = nil
+      scene[name].metricsFailure = EtcdError(.unavailable, "cannot read the metrics")
+      scene[name].metricsFailure?.connectionProblem = problem
+    }
+    let timeout = EtcdError(.deadlineExceeded, "timed out")
+    let silent = Probe(endpoint: "c:2379", member: Scene.member("c"), failure: timeout)
+    if symptom == .silenceFromTheStart { scene["c"] = silent }
+    scene.window = SamplingWindow(seconds: 5, initialProbes: scene.probes, responsiveEndpoints: ["a:2379"])
+    for name in ["a", "b"] where symptom != .loneTimeout && symptom != .silentPort {
+      scene[name].write = .failure(timeout)
+    }
+    switch symptom {
+    case .lateRead: scene["c"].read = .failure(timeout)
+    case .lateWrite: scene["c"].write = .failure(timeout)
+    case .timeoutInServer: scene["c"].write = .failure(.timeout)
+    case .lateStatus, .silenceFromTheStart, .loneTimeout: scene["c"] = silent
+    case .refusal: scene.stop("c")
+    case .silentPort:
+      scene.ports = ["a", "c"].map { MemberPort(url: "http://\($0):2380", use: .peer, member: $0) }
+      scene.ports[0].state = .open(nil)
+    }
+    let isCongested = pageProblems["a"] == .slowPage && pageProblems.values.count { $0 != .refused } == 2
+    let isExcused = scene.diagnosis.findings.allSatisfy { $0.code == .memberUnknown }
+    #expect(isExcused == (isCongested && symptom.mayComeFromLink), "\(scene.findings)")
+    if isCongested, symptom == .refusal { #expect(scene.diagnosis.verdict == .degraded) }
+    if isExcused { #expect(scene.diagnosis.verdict == .unknown) }
+  }
+
   @Test(
     "A member without metrics is taken for etcd only if etch never reports its version",
     arguments: [EtcdRelease.version, "3.5.30"])

@@ -5,6 +5,8 @@ import EtcdAPI
 extension Examiner {
   /// The round trips that a first request may spend on connecting: TCP, TLS, HTTP/2 and authentication.
   private static let connectionRoundTrips = 5
+  /// The longest that a sampling window's first page waits for the probe. On a slow link, it would hold up the probe.
+  private static let headStartMax = Duration.milliseconds(200)
 
   /// Probes an endpoint, and fetches its member list and metrics in parallel.
   ///
@@ -13,12 +15,18 @@ extension Examiner {
     _ endpoint: String, as member: Member?, _ depth: Depth, readsMetrics: Bool, metricsDelay: Duration = .zero
   ) async -> Probe {
     await withChildTasks { children in
-      let page = readsMetrics ? children.start { await metrics(at: endpoint, after: metricsDelay) } : nil
+      let headStart = depth == .preliminary ? Task { try await Task.sleep(for: Self.headStartMax) } : nil
+      let download = { @Sendable in
+        try? await headStart?.value
+        return await metrics(at: endpoint, after: metricsDelay)
+      }
+      let page = readsMetrics ? children.start(download) : nil
       // List the members independently of the status, because only the list works while the database is locked.
       let list = member == nil ? children.start { await memberList(at: endpoint) } : nil
       var probe = await probe(endpoint, as: member, depth)
       // Don't wait for a learner's member list: it rejects the request with a code that makes the client keep retrying.
       if !probe.isLearner, let list = await list?.value() { probe.record(list) }
+      headStart?.cancel()
       probe.firstMetricsAttempt = await page?.value()
       return probe
     }

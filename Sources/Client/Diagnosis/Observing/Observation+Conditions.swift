@@ -14,7 +14,7 @@ extension Observation {
     case down
     /// This client can't reach the member, but its peers have received traffic from it during the check.
     case unreachable
-    /// This client can't reach the member, and nothing shows whether it is running.
+    /// This client can't reach the member, or not in time, and nothing shows whether it is working.
     case unknown
     case unstarted
     /// A member of a different cluster responded.
@@ -25,6 +25,11 @@ extension Observation {
   }
 
   package func condition(of probe: Probe) -> Condition {
+    let condition = apparentCondition(of: probe)
+    return condition == .stalled && hasTimedOutInCongestion(probe) ? .unknown : condition
+  }
+
+  private func apparentCondition(of probe: Probe) -> Condition {
     if isFromExpectedMember(probe) { return condition(ofResponding: probe) }
     if isForeign(probe) { return condition(ofForeign: probe) }
     if probe.member?.name == "" { return .unstarted }  // A member has no name until its first start.

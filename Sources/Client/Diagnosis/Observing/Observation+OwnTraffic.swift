@@ -7,18 +7,34 @@ extension Observation {
   var hasAbandonedDownload: Bool { allProbes.contains { $0.metricsFailure?.connectionProblem == .slowPage } }
 
   /// True if the metrics pages fill the link for long enough to make other requests time out.
-  var hasSlowDownload: Bool {
-    let downloadTimes = allProbes.compactMap(\.metrics?.downloadTime)
-    return hasAbandonedDownload || downloadTimes.contains { $0 > .seconds(Limits.pageDownload) }
+  var hasSlowDownload: Bool { hasAbandonedDownload || allProbes.contains(where: \.hasSlowPage) }
+
+  /// True if the first pages have filled the link for the rest of the window, so that any later request can time out.
+  /// One late page is not enough, because an overloaded member can cause that.
+  var isLinkCongested: Bool {
+    guard let window, hasAbandonedDownload else { return false }
+    let late = window.initialProbes.filter { $0.hasSlowPage || $0.metricsFailure?.mayBeDueToSlowLink == true }
+    return late.count { $0.status != nil } > 1
   }
+
+  /// True if a member responded before the link was congested, and then a request to it timed out.
+  func hasTimedOutInCongestion(_ probe: Probe) -> Bool {
+    // If any member has just completed all its requests, the link is not to blame.
+    if probes.contains(where: \.failures.isEmpty) { return false }
+    return isLinkCongested && hasAnsweredInitialProbe(probe) && probe.failures.allSatisfy(\.mayBeDueToSlowLink)
+  }
+
+  /// True if the members whose responses the downloads have delayed may form a quorum.
+  var mayHaveQuorumBehindMetrics: Bool { probes.contains(where: mayBeDelayedByMetrics) && voters?.areTooFew == false }
 
   /// True if a member's silence may be due to an abandoned download.
   func mayBeDelayedByMetrics(_ probe: Probe) -> Bool {
+    if hasTimedOutInCongestion(probe) { return true }
     guard let failure = probe.failure, hasAbandonedDownload else { return false }
     // A given endpoint gets its first request before any download starts, so a download can't explain that silence.
     if probe.isGiven, !hasAnsweredInitialProbe(probe) { return false }
     if wasSilentWhileOthersResponded(probe) { return false }
-    return failure.isFrozenServer || failure.connectionProblem == .network
+    return failure.mayBeDueToSlowLink
   }
 
   private func hasAnsweredInitialProbe(_ probe: Probe) -> Bool {
@@ -32,4 +48,13 @@ extension Observation {
   }
 
   private var allProbes: [Probe] { probes + (window?.initialProbes ?? []) }
+}
+
+extension Probe {
+  fileprivate var failures: [EtcdError] { [failure, read?.error, write?.error].compactMap(\.self) }
+  fileprivate var hasSlowPage: Bool { (metrics?.downloadTime ?? .zero) > .seconds(Limits.pageDownload) }
+}
+
+extension EtcdError {
+  fileprivate var mayBeDueToSlowLink: Bool { isFrozenServer || connectionProblem == .network }
 }

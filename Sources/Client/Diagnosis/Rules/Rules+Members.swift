@@ -37,7 +37,8 @@ extension Rules {
     let probes = observation.probes.filter { $0.isGiven || !observation.isBehindProxy }
     return probes.flatMap { probe -> [Finding] in
       switch observation.condition(of: probe) {
-      case .down where !observation.isAnyMemberResponding: [noResponse(probe, observation)]
+      case .down where !observation.isAnyMemberResponding && !observation.mayHaveQuorumBehindMetrics:
+        [noResponse(probe, observation)]
       case .down where probe.member == nil && !observation.members.isEmpty: [staleEndpoint(probe, observation)]
       case .down: [absentInitialMember(probe, observation) ?? down(probe, observation)]
       case .unknown where observation.mayBeDelayedByMetrics(probe): [delayedByMetrics(probe)]
