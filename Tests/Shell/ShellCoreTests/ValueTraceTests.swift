@@ -65,7 +65,7 @@ struct ValueTraceTests {
   func scripts(batch: UInt64) async throws {
     var random = SeededGenerator(seed: TestSeed.make() &* 6 &+ batch)
     let folder = TemporaryFolder()
-    for _ in 0..<TestTier.count(merge: 10) {
+    for _ in 0..<TestTier.count(everyday: 2, merge: 10) {
       let start = ["/secrets", "DB_PASSWORD", "/rotated"].randomElement(using: &random)!
       let chain = Chain(from: start, isTyped: false, using: &random)
       // Only the end of the script shows that the rotated key has a password.
