@@ -232,13 +232,14 @@ struct MemberRuleTests {
   }
 
   enum Symptom: CaseIterable {
-    case lateRead, lateWrite, lateStatus, silentPort, silenceFromTheStart, refusal, timeoutInServer, loneTimeout
+    case lateRead, lateWrite, lateStatus, silentPort
+    case silenceFromTheStart, outageFromTheStart, refusal, timeoutInServer, loneTimeout
 
     var mayComeFromLink: Bool { [.lateRead, .lateWrite, .lateStatus, .silentPort].contains(self) }
   }
 
   @Test(
-    "A timeout is excused only if the first pages of several members were late, and the member responded before them",
+    "A timeout is excused only if the first pages of several members were late, and the member worked before them",
     arguments: [
       ["a": EtcdError.ConnectionProblem.slowPage], ["a": .slowPage, "b": .unresponsive],
       ["a": .slowPage, "c": .network], ["a": .slowPage, "b": .refused], ["a": .unresponsive, "b": .unresponsive],
@@ -254,13 +255,14 @@ struct MemberRuleTests {
     let timeout = EtcdError(.deadlineExceeded, "timed out")
     let silent = Probe(endpoint: "c:2379", member: Scene.member("c"), failure: timeout)
     if symptom == .silenceFromTheStart { scene["c"] = silent }
+    for name in ["a", "b", "c"] where symptom == .outageFromTheStart { scene[name].write = .failure(timeout) }
     scene.window = SamplingWindow(seconds: 5, initialProbes: scene.probes, responsiveEndpoints: ["a:2379"])
     for name in ["a", "b"] where symptom != .loneTimeout && symptom != .silentPort {
       scene[name].write = .failure(timeout)
     }
     switch symptom {
     case .lateRead: scene["c"].read = .failure(timeout)
-    case .lateWrite: scene["c"].write = .failure(timeout)
+    case .lateWrite, .outageFromTheStart: scene["c"].write = .failure(timeout)
     case .timeoutInServer: scene["c"].write = .failure(.timeout)
     case .lateStatus, .silenceFromTheStart, .loneTimeout: scene["c"] = silent
     case .refusal: scene.stop("c")

@@ -5,7 +5,7 @@ import EtcdAPI
 extension Examiner {
   /// The round trips that a first request may spend on connecting: TCP, TLS, HTTP/2 and authentication.
   private static let connectionRoundTrips = 5
-  /// The longest that a sampling window's first page waits for the probe. On a slow link, it would hold up the probe.
+  /// How long a sampling window's first page may wait for the probe, whose responses it would delay on a slow link.
   private static let headStartMax = Duration.milliseconds(200)
 
   /// Probes an endpoint, and fetches its member list and metrics in parallel.

@@ -17,11 +17,11 @@ extension Observation {
     return late.count { $0.status != nil } > 1
   }
 
-  /// True if a member responded before the link was congested, and then a request to it timed out.
+  /// True if a member completed its requests before the link was congested, and then a request to it timed out.
   func hasTimedOutInCongestion(_ probe: Probe) -> Bool {
+    guard isLinkCongested, initialProbe(at: probe.endpoint)?.failures.isEmpty == true else { return false }
     // If any member has just completed all its requests, the link is not to blame.
-    if probes.contains(where: \.failures.isEmpty) { return false }
-    return isLinkCongested && hasAnsweredInitialProbe(probe) && probe.failures.allSatisfy(\.mayBeDueToSlowLink)
+    return probes.allSatisfy { !$0.failures.isEmpty } && probe.failures.allSatisfy(\.mayBeDueToSlowLink)
   }
 
   /// True if the members whose responses the downloads have delayed may form a quorum.
@@ -32,15 +32,12 @@ extension Observation {
     if hasTimedOutInCongestion(probe) { return true }
     guard let failure = probe.failure, hasAbandonedDownload else { return false }
     // A given endpoint gets its first request before any download starts, so a download can't explain that silence.
-    if probe.isGiven, !hasAnsweredInitialProbe(probe) { return false }
+    if probe.isGiven, initialProbe(at: probe.endpoint)?.status == nil { return false }
     if wasSilentWhileOthersResponded(probe) { return false }
     return failure.mayBeDueToSlowLink
   }
 
-  private func hasAnsweredInitialProbe(_ probe: Probe) -> Bool {
-    guard let window else { return false }
-    return window.initialProbes.contains { $0.endpoint == probe.endpoint && $0.status != nil }
-  }
+  private func initialProbe(at endpoint: String) -> Probe? { window?.initialProbes.first { $0.endpoint == endpoint } }
 
   private func wasSilentWhileOthersResponded(_ probe: Probe) -> Bool {
     guard let responsive = window?.responsiveEndpoints else { return false }

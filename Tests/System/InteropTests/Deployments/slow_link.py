@@ -122,6 +122,19 @@ def frozen_member_behind_pages(deployment, rate, knows_all):
     assert report["verdict"] == "degraded" and "member-down" in report["codes"], report
 
 
+@case("slow-health-outage", has_control=False)
+def outage_behind_pages(deployment):
+    """With this election timeout, all members keep their leader and report their status, but no write completes."""
+    members = deployment.start([*deployment.server, "--election-timeout", "15000", "--heartbeat-interval", "500"], 3)
+    leader = deployment.cluster.leader()
+    for member in members:
+        if member is not leader:
+            deployment.network.set_route(leader, member, False)
+    deployment.network.limit_downloads("1mbit")
+    report = deployment.health()
+    assert report["verdict"] == "unhealthy" and "no-leader" in report["codes"], report
+
+
 @case("slow-health-unfinished", has_control=False)
 def unfinished_pages(deployment):
     """etch's metrics pages aren't compressed, so they begin to arrive but outlast the command's timeout."""
