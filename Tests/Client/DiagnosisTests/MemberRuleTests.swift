@@ -232,10 +232,10 @@ struct MemberRuleTests {
   }
 
   enum Symptom: CaseIterable {
-    case lateRead, lateWrite, lateStatus, silentPort
+    case lateRead, lateWrite, lateStatus
     case silenceFromTheStart, outageFromTheStart, refusal, timeoutInServer, loneTimeout
 
-    var mayComeFromLink: Bool { [.lateRead, .lateWrite, .lateStatus, .silentPort].contains(self) }
+    var mayComeFromLink: Bool { [.lateRead, .lateWrite, .lateStatus].contains(self) }
   }
 
   @Test(
@@ -257,24 +257,49 @@ struct MemberRuleTests {
     if symptom == .silenceFromTheStart { scene["c"] = silent }
     for name in ["a", "b", "c"] where symptom == .outageFromTheStart { scene[name].write = .failure(timeout) }
     scene.window = SamplingWindow(seconds: 5, initialProbes: scene.probes, responsiveEndpoints: ["a:2379"])
-    for name in ["a", "b"] where symptom != .loneTimeout && symptom != .silentPort {
-      scene[name].write = .failure(timeout)
-    }
+    for name in ["a", "b"] where symptom != .loneTimeout { scene[name].write = .failure(timeout) }
     switch symptom {
     case .lateRead: scene["c"].read = .failure(timeout)
     case .lateWrite, .outageFromTheStart: scene["c"].write = .failure(timeout)
     case .timeoutInServer: scene["c"].write = .failure(.timeout)
     case .lateStatus, .silenceFromTheStart, .loneTimeout: scene["c"] = silent
     case .refusal: scene.stop("c")
-    case .silentPort:
-      scene.ports = ["a", "c"].map { MemberPort(url: "http://\($0):2380", use: .peer, member: $0) }
-      scene.ports[0].state = .open(nil)
     }
     let isCongested = pageProblems["a"] == .slowPage && pageProblems.values.count { $0 != .refused } == 2
     let isExcused = scene.diagnosis.findings.allSatisfy { $0.code == .memberUnknown }
     #expect(isExcused == (isCongested && symptom.mayComeFromLink), "\(scene.findings)")
     if isCongested, symptom == .refusal { #expect(scene.diagnosis.verdict == .degraded) }
+    if symptom == .outageFromTheStart { #expect(scene.diagnosis.verdict == .unhealthy) }
     if isExcused { #expect(scene.diagnosis.verdict == .unknown) }
+  }
+
+  @Test(
+    "First pages that were slow excuse an outage only if one of them timed out",
+    arguments: [EtcdError.ConnectionProblem.slowPage, .unresponsive], [false, true])
+  func slowFirstPages(problem: EtcdError.ConnectionProblem, isFirstPage: Bool) {
+    var scene = Scene()
+    for name in ["a", "b", "c"] { scene[name].metrics?.downloadTime = .seconds(2) }
+    let withAllPages = scene.probes
+    scene["a"].metrics = nil
+    scene["a"].metricsFailure = EtcdError(.unavailable, "cannot read the metrics")
+    scene["a"].metricsFailure?.connectionProblem = problem
+    scene.window = SamplingWindow(seconds: 5, initialProbes: isFirstPage ? scene.probes : withAllPages)
+    if isFirstPage { #expect(scene.diagnosis.verdict == .unknown) }
+    for name in ["a", "b", "c"] { scene[name].write = .failure(EtcdError(.deadlineExceeded, "timed out")) }
+    #expect(scene.diagnosis.verdict == (isFirstPage ? .unknown : .unhealthy))
+  }
+
+  @Test(
+    "A silent port is excused only if the link to every member stalled",
+    arguments: [["a"], ["a", "b"], ["a", "b", "c"]])
+  func silentPort(stalled: [String]) {
+    var scene = Scene()
+    for name in ["a", "b", "c"] {
+      scene.time(name, network: stalled.contains(name) ? 1...2000 : 1...1, read: 1...1, write: 1...1)
+    }
+    scene.ports = ["a", "c"].map { MemberPort(url: "http://\($0):2380", use: .peer, member: $0) }
+    scene.ports[0].state = .open(nil)
+    #expect(scene.findings.contains("advertised-url c") == (stalled.count < 3), "\(scene.findings)")
   }
 
   @Test(

@@ -3,28 +3,32 @@ import EtcdClient
 
 // On a slow link, etch's own downloads delay the responses that it measures. Those delays say nothing about a member.
 extension Observation {
-  /// True if the download of a metrics page timed out. The data in flight can occupy the link for several more seconds.
-  var hasAbandonedDownload: Bool { allProbes.contains { $0.metricsFailure?.connectionProblem == .slowPage } }
+  /// The probes whose metrics page timed out on its way. The data in flight can occupy the link for several more seconds.
+  var probesWithAbandonedDownload: [Probe] { allProbes.filter(\.hasUnfinishedPage) + firstPagesLostInCongestion }
+
+  var hasAbandonedDownload: Bool { !probesWithAbandonedDownload.isEmpty }
 
   /// True if the metrics pages fill the link for long enough to make other requests time out.
   var hasSlowDownload: Bool { hasAbandonedDownload || allProbes.contains(where: \.hasSlowPage) }
 
-  /// True if the first pages have filled the link for the rest of the window, so that any later request can time out.
-  /// One late page is not enough, because an overloaded member can cause that.
-  var isLinkCongested: Bool {
-    guard let window, hasAbandonedDownload else { return false }
-    let late = window.initialProbes.filter { $0.hasSlowPage || $0.metricsFailure?.mayBeDueToSlowLink == true }
-    return late.count { $0.status != nil } > 1
+  /// The initial probes whose page timed out while another member's page was arriving slowly. One late page doesn't
+  /// count, because an overloaded member can cause that. Nor do the last pages, because an outage delays their start.
+  private var firstPagesLostInCongestion: [Probe] {
+    let responding = (window?.initialProbes ?? []).filter { $0.status != nil }
+    let crawling = responding.filter { $0.hasSlowPage || $0.hasUnfinishedPage }
+    return responding.filter { probe in
+      probe.metricsFailure?.mayBeDueToSlowLink == true && crawling.contains { $0.endpoint != probe.endpoint }
+    }
   }
 
-  /// True if a member completed its requests before the link was congested, and then a request to it timed out.
+  /// True if no request to a member failed before the first pages congested the link, and then one timed out.
   func hasTimedOutInCongestion(_ probe: Probe) -> Bool {
-    guard isLinkCongested, initialProbe(at: probe.endpoint)?.failures.isEmpty == true else { return false }
-    // If any member has just completed all its requests, the link is not to blame.
-    return probes.allSatisfy { !$0.failures.isEmpty } && probe.failures.allSatisfy(\.mayBeDueToSlowLink)
+    // A probe without a failure shows that the link works, even if it asked a leaderless member only for its status.
+    if firstPagesLostInCongestion.isEmpty || probes.contains(where: \.failures.isEmpty) { return false }
+    return initialProbe(at: probe.endpoint)?.failures.isEmpty == true && probe.failures.allSatisfy(\.mayBeDueToSlowLink)
   }
 
-  /// True if the members whose responses the downloads have delayed may form a quorum.
+  /// True if the downloads may have delayed some responses, and enough voters for a quorum may be running.
   var mayHaveQuorumBehindMetrics: Bool { probes.contains(where: mayBeDelayedByMetrics) && voters?.areTooFew == false }
 
   /// True if a member's silence may be due to an abandoned download.
@@ -49,6 +53,7 @@ extension Observation {
 
 extension Probe {
   fileprivate var failures: [EtcdError] { [failure, read?.error, write?.error].compactMap(\.self) }
+  fileprivate var hasUnfinishedPage: Bool { metricsFailure?.connectionProblem == .slowPage }
   fileprivate var hasSlowPage: Bool { (metrics?.downloadTime ?? .zero) > .seconds(Limits.pageDownload) }
 }
 

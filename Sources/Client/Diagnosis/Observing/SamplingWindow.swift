@@ -77,6 +77,12 @@ struct SamplingWindow: Sendable {
     return delay > Limits.negligibleDelay
   }
 
+  /// True if even the requests that are served from memory stalled at every member, which points to this client's link.
+  var hasLinkStalled: Bool {
+    let longestWaits = latencies.values.compactMap(\.network.maximum)
+    return longestWaits.count > 1 && longestWaits.allSatisfy { $0 > Limits.longestWait }
+  }
+
   var hasLeaderChange: Bool { leaders.count > 1 }
 
   func initialProbe(for probe: Probe) -> Probe? { initialProbes.first { $0.id == probe.id } }

@@ -133,9 +133,8 @@ extension Rules {
 
   /// Makes the verdict unknown if metrics arrived too slowly, because only they show some faults, such as a broken
   /// link. Metrics that are unavailable altogether count only as an omission, since more time would not help.
-  static func slowMetrics(_ observation: Observation, _ window: SamplingWindow) -> [Finding] {
-    let slow = (window.initialProbes + observation.probes).filter { $0.metricsFailure?.connectionProblem == .slowPage }
-    let names = Set(slow.map(\.name)).sorted()
+  static func slowMetrics(_ observation: Observation, _: SamplingWindow) -> [Finding] {
+    let names = Set(observation.probesWithAbandonedDownload.map(\.name)).sorted()
     if names.isEmpty { return [] }
     return [
       Finding(
