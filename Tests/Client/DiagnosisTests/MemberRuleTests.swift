@@ -205,9 +205,7 @@ struct MemberRuleTests {
     arguments: [EtcdError.ConnectionProblem.slowPage, .brokenPage, .unresponsive, .refused], [false, true])
   func missingMetrics(problem: EtcdError.ConnectionProblem, arriveLater: Bool) {
     var scene = Scene()
-    scene["b"].metrics = nil
-    scene["b"].metricsFailure = EtcdError(.unavailable, "cannot read the metrics")
-    scene["b"].metricsFailure?.connectionProblem = problem
+    scene.failMetrics(of: "b", with: problem)
     scene.grow()
     if arriveLater { scene["b"] = Scene.probe("b") }
     #expect(scene.diagnosis.verdict == (problem == .slowPage ? .unknown : .healthy))
@@ -220,11 +218,7 @@ struct MemberRuleTests {
     arguments: [EtcdError.ConnectionProblem.slowPage, .refused], [false, true])
   func silenceBehindMetrics(pageProblem: EtcdError.ConnectionProblem, isGiven: Bool) {
     var scene = Scene()
-    for name in ["a", "b"] {
-      scene[name].metrics = nil
-      scene[name].metricsFailure = EtcdError(.unavailable, "cannot read the metrics")
-      scene[name].metricsFailure?.connectionProblem = pageProblem
-    }
+    for name in ["a", "b"] { scene.failMetrics(of: name, with: pageProblem) }
     scene.stop("c", isGiven: isGiven)
     scene["c"].failure?.connectionProblem = .handshakeTimeout
     let isExcused = pageProblem == .slowPage && !isGiven
@@ -247,11 +241,7 @@ struct MemberRuleTests {
   func timeoutInCongestion(pageProblems: [String: EtcdError.ConnectionProblem], symptom: Symptom) {
     var scene = Scene()
     scene["b"].metrics = Scene.page("b", Scene.connections(to: ["a", "c"]))
-    for (name, problem) in pageProblems {
-      scene[name].metrics = nil
-      scene[name].metricsFailure = EtcdError(.unavailable, "cannot read the metrics")
-      scene[name].metricsFailure?.connectionProblem = problem
-    }
+    for (name, problem) in pageProblems { scene.failMetrics(of: name, with: problem) }
     let timeout = EtcdError(.deadlineExceeded, "timed out")
     let silent = Probe(endpoint: "c:2379", member: Scene.member("c"), failure: timeout)
     if symptom == .silenceFromTheStart { scene["c"] = silent }
@@ -280,26 +270,42 @@ struct MemberRuleTests {
     var scene = Scene()
     for name in ["a", "b", "c"] { scene[name].metrics?.downloadTime = .seconds(2) }
     let withAllPages = scene.probes
-    scene["a"].metrics = nil
-    scene["a"].metricsFailure = EtcdError(.unavailable, "cannot read the metrics")
-    scene["a"].metricsFailure?.connectionProblem = problem
+    scene.failMetrics(of: "a", with: problem)
     scene.window = SamplingWindow(seconds: 5, initialProbes: isFirstPage ? scene.probes : withAllPages)
+    #expect(scene.diagnosis.verdict == (problem == .slowPage ? .unknown : .healthy))
+    for name in ["a", "b", "c"] { scene.time(name, network: 1...2000, read: 1...1, write: 1...1) }
     if isFirstPage { #expect(scene.diagnosis.verdict == .unknown) }
     for name in ["a", "b", "c"] { scene[name].write = .failure(EtcdError(.deadlineExceeded, "timed out")) }
     #expect(scene.diagnosis.verdict == (isFirstPage ? .unknown : .unhealthy))
   }
 
   @Test(
-    "A silent port is excused only if the link to every member stalled",
-    arguments: [["a"], ["a", "b"], ["a", "b", "c"]])
-  func silentPort(stalled: [String]) {
+    "After a stall of the whole link, a member that returns its status is excused", arguments: [false, true],
+    [false, true])
+  func recoveringLink(hasStalled: Bool, returnsStatus: Bool) {
     var scene = Scene()
+    for name in ["a", "b"] { scene.failMetrics(of: name, with: .slowPage) }
+    for name in ["a", "b", "c"] { scene.time(name, network: hasStalled ? 1...2000 : 1...1, read: 1...1, write: 1...1) }
+    scene.window?.responsiveEndpoints = ["a:2379", "b:2379"]
+    let timeout = EtcdError(.deadlineExceeded, "timed out")
+    scene["c"].write = .failure(timeout)
+    if !returnsStatus { scene["c"] = Probe(endpoint: "c:2379", member: Scene.member("c"), failure: timeout) }
+    #expect(scene.diagnosis.verdict == (hasStalled && returnsStatus ? .unknown : .degraded))
+  }
+
+  @Test(
+    "A silent port is excused only if a download was abandoned, and the link to every member stalled",
+    arguments: [["a"], ["a", "b"], ["a", "b", "c"]], [EtcdError.ConnectionProblem.slowPage, .refused])
+  func silentPort(stalled: [String], pageProblem: EtcdError.ConnectionProblem) {
+    var scene = Scene()
+    scene.failMetrics(of: "a", with: pageProblem)
     for name in ["a", "b", "c"] {
       scene.time(name, network: stalled.contains(name) ? 1...2000 : 1...1, read: 1...1, write: 1...1)
     }
     scene.ports = ["a", "c"].map { MemberPort(url: "http://\($0):2380", use: .peer, member: $0) }
     scene.ports[0].state = .open(nil)
-    #expect(scene.findings.contains("advertised-url c") == (stalled.count < 3), "\(scene.findings)")
+    let isExcused = stalled.count == 3 && pageProblem == .slowPage
+    #expect(scene.findings.contains("advertised-url c") != isExcused, "\(scene.findings)")
   }
 
   @Test(

@@ -71,6 +71,12 @@ struct Scene {
     self[name] = Probe(endpoint: "\(name):2379", isGiven: isGiven, member: Self.member(name), failure: failure)
   }
 
+  mutating func failMetrics(of name: String, with problem: EtcdError.ConnectionProblem) {
+    self[name].metrics = nil
+    self[name].metricsFailure = EtcdError(.unavailable, "cannot read the metrics")
+    self[name].metricsFailure?.connectionProblem = problem
+  }
+
   mutating func cutOff(_ name: String) {
     self[name].status?.leader = 0
     self[name].status?.errors = [EtcdError.noLeader.message]

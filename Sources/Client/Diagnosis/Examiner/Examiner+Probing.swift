@@ -8,7 +8,7 @@ extension Examiner {
   /// How long a sampling window's first page may wait for the probe, whose responses it would delay on a slow link.
   private static let headStartMax = Duration.milliseconds(200)
 
-  /// Probes an endpoint, and fetches its member list and metrics in parallel.
+  /// Probes an endpoint, and fetches its member list and metrics in parallel. A preliminary probe gets a head start.
   ///
   /// - Parameter member: the member that advertises the endpoint; nil for an endpoint that the user gave.
   func probe(

@@ -4,7 +4,11 @@ import EtcdClient
 // On a slow link, etch's own downloads delay the responses that it measures. Those delays say nothing about a member.
 extension Observation {
   /// The probes whose metrics page timed out on its way. The data in flight can occupy the link for several more seconds.
-  var probesWithAbandonedDownload: [Probe] { allProbes.filter(\.hasUnfinishedPage) + firstPagesLostInCongestion }
+  var probesWithAbandonedDownload: [Probe] {
+    let unfinished = allProbes.filter(\.hasUnfinishedPage)
+    // A page that never began may just be blocked, unless it was seen to hold up the other responses.
+    return window?.hasLinkStalled == true ? unfinished + firstPagesLostInCongestion : unfinished
+  }
 
   var hasAbandonedDownload: Bool { !probesWithAbandonedDownload.isEmpty }
 
@@ -21,11 +25,15 @@ extension Observation {
     }
   }
 
-  /// True if no request to a member failed before the first pages congested the link, and then one timed out.
+  /// True if a member worked until the first pages congested the link, and the link explains its timeouts since then.
   func hasTimedOutInCongestion(_ probe: Probe) -> Bool {
+    guard !firstPagesLostInCongestion.isEmpty, let initial = initialProbe(at: probe.endpoint) else { return false }
+    guard initial.failures.isEmpty, !initial.lacksLeader else { return false }
+    guard !probe.failures.isEmpty, probe.failures.allSatisfy(\.mayBeDueToSlowLink) else { return false }
+    // Connections recover from a stall one by one, so this member's status may have arrived too late for more requests.
+    if probe.status != nil, window?.hasLinkStalled == true { return true }
     // A probe without a failure shows that the link works, even if it asked a leaderless member only for its status.
-    if firstPagesLostInCongestion.isEmpty || probes.contains(where: \.failures.isEmpty) { return false }
-    return initialProbe(at: probe.endpoint)?.failures.isEmpty == true && probe.failures.allSatisfy(\.mayBeDueToSlowLink)
+    return !probes.contains(where: \.failures.isEmpty)
   }
 
   /// True if the downloads may have delayed some responses, and enough voters for a quorum may be running.

@@ -63,7 +63,7 @@ extension Rules {
       if !isLoadBalancer { return (probe.endpoint, failureReason(probe, observation)) }
     }
     for port in window.otherPorts where port.use == .server && port.member == member.title {
-      if let problem = port.problem(during: window) { return (port.url, problem) }
+      if let problem = port.problem(during: window, observation) { return (port.url, problem) }
     }
     return nil
   }
@@ -87,7 +87,7 @@ extension Rules {
       }
       let shouldWork = isSingle ? observation.canReachAdvertisedURLs : ports.contains(where: \.isOpen)
       guard shouldWork, let port = ports.first(where: { $0.member == member.title && !$0.isOpen }),
-        let problem = port.problem(during: window)
+        let problem = port.problem(during: window, observation)
       else { return nil }
       return finding("\(member.title) is running, but its peer URL \(port.url) does not work from here: \(problem)")
     }
@@ -151,13 +151,14 @@ extension Observation {
 
 extension MemberPort {
   /// Why the port doesn't work; nil if it is open, or if this machine or its link is too busy for a timeout to count.
-  fileprivate func problem(during window: SamplingWindow) -> String? {
+  fileprivate func problem(during window: SamplingWindow, _ observation: Observation) -> String? {
     switch state {
     case .open: nil
     case .refused: "connection refused"
     case .failsHandshake: "the TLS handshake fails"
     case .wrongScheme(let serverUsesTLS): "the member listens with \(serverUsesTLS ? "https" : "http")"
-    case .silent where window.isClientBusy || window.hasLinkStalled: nil
+    case .silent where window.isClientBusy: nil
+    case .silent where window.hasLinkStalled && observation.hasAbandonedDownload: nil
     case .silent: "the host is unknown or does not respond"
     }
   }
