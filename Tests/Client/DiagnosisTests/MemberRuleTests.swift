@@ -280,7 +280,7 @@ struct MemberRuleTests {
   }
 
   @Test(
-    "After a stall of the whole link, a member that returns its status is excused", arguments: [false, true],
+    "After lost pages and a stall of the link, a member that returns its status is excused", arguments: [false, true],
     [false, true])
   func recoveringLink(hasStalled: Bool, returnsStatus: Bool) {
     var scene = Scene()
@@ -291,6 +291,10 @@ struct MemberRuleTests {
     scene["c"].write = .failure(timeout)
     if !returnsStatus { scene["c"] = Probe(endpoint: "c:2379", member: Scene.member("c"), failure: timeout) }
     #expect(scene.diagnosis.verdict == (hasStalled && returnsStatus ? .unknown : .degraded))
+    let leaderless = scene.with { $0.cutOff("c") }["c"]
+    scene.window?.initialProbes[2] = leaderless
+    scene.window?.initialProbes[2].write = nil
+    if returnsStatus { #expect(scene.diagnosis.verdict == .degraded, "a member without a leader never worked") }
   }
 
   @Test(

@@ -3,10 +3,10 @@ import EtcdClient
 
 // On a slow link, etch's own downloads delay the responses that it measures. Those delays say nothing about a member.
 extension Observation {
-  /// The probes whose metrics page timed out on its way. The data in flight can occupy the link for several more seconds.
+  /// The probes whose metrics page timed out on the link. The data in flight can occupy the link for several more seconds.
   var probesWithAbandonedDownload: [Probe] {
     let unfinished = allProbes.filter(\.hasUnfinishedPage)
-    // A page that never began may just be blocked, unless it was seen to hold up the other responses.
+    // A page that never began may just be blocked, so it counts only if the other responses stalled too.
     return window?.hasLinkStalled == true ? unfinished + firstPagesLostInCongestion : unfinished
   }
 
