@@ -53,7 +53,9 @@ extension Invocation {
   fileprivate func failIfKeyIsRequired(by request: RangeRequest, at revision: Int64) async throws {
     if isPattern(at: 0) { throw noMatch(for: words[0]) }
     let printsNothing = !request.countOnly && (format == .simple || format == .yaml)
-    if request.rangeEnd.isEmpty, printsNothing, session.failsOnMissingKey {
+    // A script's `etcdctl …` line succeeds, as etcdctl does.
+    let failsOnMissingKey = conventions.failsOnMissingKey && (isTypedAtPrompt || !context.isForEtcdctl)
+    if request.rangeEnd.isEmpty, printsNothing, failsOnMissingKey {
       throw await missingKey(words[0].data, at: revision)
     }
   }

@@ -53,7 +53,7 @@ struct GetPrinter {
       throw ShellError.badArguments(
         "print-value-only is only for `--write-out=simple`", at: invocation.word(of: GetFlags.valueOnly))
     }
-    if !isOneKey, printsKeysAndValues, invocation.session.settings.isPipelineStored {  // As in `get … | put KEY`.
+    if !isOneKey, printsKeysAndValues, invocation.context.feedsPut {
       throw ShellError.badArguments(
         "the pipeline would get the names of the keys too, so nothing was written",
         remedy: "name one key, or add --print-value-only", at: invocation.words[0])

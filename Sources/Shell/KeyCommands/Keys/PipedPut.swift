@@ -49,8 +49,6 @@ struct PipedPut {
     let output = Console(sink: result, to: .redirection())
     let trace = ValueTrace(for: invocation)  // Finds out whether the output contains secrets.
     let skippedCountBefore = session.script.skippedSteps.count
-    session.change { $0.isPipelineStored = true }
-    defer { session.change { $0.isPipelineStored = false } }
     do {
       try await invocation.runInner(on: output, tracedBy: trace)
     } catch let failure as ExitAfterReport {

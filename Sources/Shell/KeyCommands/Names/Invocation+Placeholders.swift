@@ -12,7 +12,7 @@ extension Invocation {
   func refuseIfBothKeyAndDirectory(inArgument index: Int = 0, at revisions: [Int64] = [0]) async throws {
     let word = words[index]
     // Check only a name typed with an unquoted final slash, and not if a pattern, -r or --prefix selects many keys.
-    guard word.endsBare, word.bytes.last == DirectoryPath.separator, session.isTypedAtPrompt, session.expandsPatterns,
+    guard word.endsBare, word.bytes.last == DirectoryPath.separator, session.isTypedAtPrompt, expandsPatterns,
       !isPattern(at: index), !command.flags.contains(where: { $0.role == .scope && isGiven($0) })
     else { return }
     let requests = revisions.map { revision in

@@ -78,7 +78,7 @@ extension Invocation {
     guard filter.patterns.isEmpty else { return nil }
     // Suggest --prefix for a final *. Don't do so for a write in a session that expands patterns, because there a
     // literal * was quoted on purpose.
-    let offersPrefix = key.last == UInt8(ascii: "*") && !(session.expandsPatterns && command.effects.writes)
+    let offersPrefix = key.last == UInt8(ascii: "*") && !(expandsPatterns && command.effects.writes)
     if offersPrefix, let hint = await prefixHint(for: key) { return hint }
     return await quotingHint(for: key)
   }

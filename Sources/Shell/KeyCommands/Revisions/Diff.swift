@@ -95,7 +95,7 @@ extension Comparer {
     if old.key != new.key, invocation.isPattern(at: 0) {
       throw ShellError.badArguments("a pattern can only be compared at two revisions", at: invocation.words[1])
     }
-    if old.key != new.key, invocation.session.expandsPatterns {
+    if old.key != new.key, invocation.expandsPatterns {
       try await reportIfOnePrefixIsEmpty(old, new)
       return try await showDifferences(betweenPrefixes: old, new, keysOnly: keysOnly)
     }

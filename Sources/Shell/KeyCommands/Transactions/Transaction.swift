@@ -226,7 +226,7 @@ struct TransactionReader {
           continue
         }
         needsReplacement = true
-        let text = invocation.session.describe(error)
+        let text = invocation.session.describe(error, isEtcdctlLine: invocation.context.isForEtcdctl)
         invocation.console.writeErrorLine("Error: \(text)\ntry again, or press Ctrl-C:")
       }
     }

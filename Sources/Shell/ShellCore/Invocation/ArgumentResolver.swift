@@ -116,15 +116,15 @@ extension Invocation {
   package func keyAtRevision(_ word: Word, of parameter: Parameter) async throws -> (key: Data, revision: Int64?) {
     guard let (key, typed) = word.splitAtRevision(withTimes: isTypedAtPrompt) else { return (word.data, nil) }
     let atSignOffset = key.count
-    if session.expandsPatterns, !word.activeSymbols.contains(atSignOffset) { return (word.data, nil) }  // A literal @.
+    if expandsPatterns, !word.activeSymbols.contains(atSignOffset) { return (word.data, nil) }  // A literal @.
     let isFromVariable = word.valueParts.contains { $0.contains(atSignOffset) }
     let expectsRevision = parameter.kind == .pastKey || parameter.kind == .revision
     if !expectsRevision {
       // Accept `KEY@REVISION` where patterns expand, or in a read whose results a person sees, as it may be copied from
       // `log`. In a script, `user@2` is just a key. An existing key of that full name always takes precedence.
       let acceptsRevisionSuffix =
-        session.expandsPatterns || (personReadsResults && command.effects.subtracting(.readsKeys).isEmpty)
-      guard acceptsRevisionSuffix, !session.settings.isEtcdctlLine, !isFromVariable, !specifiesKeyRange else {
+        expandsPatterns || (personReadsResults && command.effects.subtracting(.readsKeys).isEmpty)
+      guard acceptsRevisionSuffix, !context.isForEtcdctl, !isFromVariable, !specifiesKeyRange else {
         return (word.data, nil)
       }
       if await exists(word.data, as: parameter, at: viewpoint.revision) == true {
@@ -152,7 +152,7 @@ extension Invocation {
   }
 
   var mayHavePatterns: Bool {
-    session.expandsPatterns || words.prefix(2).contains(where: \.hasActiveWildcard) || waitsForLiteralDirectory
+    expandsPatterns || words.prefix(2).contains(where: \.hasActiveWildcard) || waitsForLiteralDirectory
   }
 
   /// Resolves the arguments and runs the command. If the command throws ``Retry``, runs it with the corrected name.

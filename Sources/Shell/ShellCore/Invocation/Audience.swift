@@ -38,7 +38,7 @@ extension Invocation {
   package var audience: Audience {
     guard conventions.program == .etch else { return .etcdctl }
     if console.isRedirected {
-      return session.settings.isEtcdctlLine ? .etcdctl : .pipe(atTerminal: session.console.isTerminal)
+      return context.isForEtcdctl ? .etcdctl : .pipe(atTerminal: session.console.isTerminal)
     }
     return session.console.isTerminal ? .person : .script
   }

@@ -33,8 +33,8 @@ extension Invocation {
     -> Invocation
   {
     guard use != .literal, index < words.count, !words[index].bytes.isEmpty else { return self }
-    guard session.expandsPatterns else {  // The name is literal, so only point out a likely mistake.
-      if words[index].hasActiveWildcard, !session.settings.isEtcdctlLine {
+    guard expandsPatterns else {  // The name is literal, so only point out a likely mistake.
+      if words[index].hasActiveWildcard, !context.isForEtcdctl {
         try await noteLiteralWildcard(at: index, for: use)
       } else if waitsForLiteralDirectory {
         await noteLiteralDirectory()
@@ -173,7 +173,7 @@ extension Invocation {
     let endsInSlash = words[0].endsBare && words[0].bytes.last == DirectoryPath.separator
     let readsKey = parameter.kind == .key && !parameter.isPrefix && parameter.use == .reads
     guard endsInSlash, readsKey, !flags[Scope.prefix], !flags[Scope.directory] else { return false }
-    return session.mode != .oneShot && !session.expandsPatterns && !session.settings.isEtcdctlLine
+    return session.mode != .oneShot && !expandsPatterns && !context.isForEtcdctl
   }
 
   private func noteLiteralDirectory() async {

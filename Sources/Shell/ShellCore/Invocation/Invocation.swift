@@ -12,6 +12,7 @@ package struct Invocation: Arguments, Sendable {
   /// The positional words. Keys and directories are already resolved from the session's directory.
   package internal(set) var words: [Word]
   package let wordsBeforeDashes: Int?
+  package let context: LineContext
   /// The here-document for a flag that names standard input as its file, as in `diff --with - <<E`.
   package private(set) var documentForFlag: Word?
   /// The command that a wrapper such as `time` or `let` runs.
@@ -47,6 +48,7 @@ package struct Invocation: Arguments, Sendable {
     command = parsed.command
     words = parsed.words(from: viewpoint, withTimes: session.isTypedAtPrompt)
     wordsBeforeDashes = parsed.wordsBeforeDashes
+    context = parsed.context
     nesting = parsed.nesting
     redirection = parsed.redirection
     flags = parsed.flags.resolvingKeys(by: viewpoint.key)
@@ -73,6 +75,8 @@ package struct Invocation: Arguments, Sendable {
         "\(parsed.command.name) --dry-run cannot be part of a transaction",
         remedy: "use `txn --dry-run …` to preview the whole transaction", at: parsed.flags.word(of: DryRun.flag))
     }
+    var parsed = parsed
+    parsed.context = context
     var nested = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: console, divertedOutput: divertedOutput, etcd: etcd)
     if let word = word(of: Confirmation.yes) { nested.flags.switchOn(Confirmation.yes.flag, word: word) }
@@ -85,7 +89,7 @@ package struct Invocation: Arguments, Sendable {
     do {
       if needsDocument {
         try await runInDocument()
-      } else if command.resolver.hasFlagsToResolve || session.expandsPatterns || isGiven(Scope.exclusions) {
+      } else if command.resolver.hasFlagsToResolve || expandsPatterns || isGiven(Scope.exclusions) {
         try await resolveAndRun()
       } else {
         try await command.run(self)
@@ -98,7 +102,7 @@ package struct Invocation: Arguments, Sendable {
   /// The text after `|`, if the line was typed at the prompt or ends in `put`, and was not written for etcdctl.
   package var typedPipeline: SystemLine? {
     guard let output = redirection?.output, output.sign.sign == .pipe, audience.isPipe,
-      session.isTypedAtPrompt || session.settings.isPipelineStored
+      session.isTypedAtPrompt || context.feedsPut
     else { return nil }
     return output.line
   }
@@ -129,6 +133,9 @@ package struct Invocation: Arguments, Sendable {
   }
 
   package var conventions: Conventions { session.conventions }
+
+  /// True if unquoted wildcards in a key's name are expanded, and a trailing slash selects a directory.
+  package var expandsPatterns: Bool { session.expandsPatterns(in: context) }
 
   // Faster, non-generic overloads: across modules, the generic subscript looks up type metadata on every call.
   package subscript(flag: TypedFlag<Bool>) -> Bool { given(flag) ?? flag.fallback }

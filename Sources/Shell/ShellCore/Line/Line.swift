@@ -12,7 +12,7 @@ import ShellLanguage
 package struct Line: Sendable {
   package let statement: Statement  // As it was typed.
   /// The outermost command, or the first error.
-  package let command: Result<CommandTable.Parsed, ShellError>
+  package private(set) var command: Result<CommandTable.Parsed, ShellError>
   /// The number of words in the pipe or redirection, including its operator. Known even if the line has an error.
   package let tailWordCount: Int
   /// The variable that the line sets, even if its command has an error.
@@ -86,6 +86,17 @@ package struct Line: Sendable {
     notes = source.notes + put.notes
     refusedOperator = put.refusedOperator ?? source.refusedOperator
     isVariableMissing = put.isVariableMissing
+  }
+
+  /// The same line, as one that was written for Bash.
+  package func pasted(asEtcdctl: Bool) -> Line {
+    var line = self
+    line.command = command.map { parsed in
+      var parsed = parsed
+      parsed.context = LineContext(asEtcdctl ? .etcdctlInBash : .etchInBash)
+      return parsed
+    }
+    return line
   }
 
   /// True if the line has an error, or a warning that stops it when a person types it.

@@ -7,17 +7,22 @@ import Synchronization
 struct OutputPipe: Sendable {
   private typealias Canceller = TaskCanceller<Void, any Error>
 
+  private static let isBashInstalled = ChildProcess.isInstalled("bash")
+
   private let effects: Effects
+  private let context: LineContext
   private let line: SystemLine
   private let sign: Word
   private let session: Session
   private let output: Console?
 
-  /// - Parameters:
-  ///   - effects: those of the command.
-  ///   - output: receives the output of the last program; nil for the process's own.
-  init(from effects: Effects, to line: SystemLine, after sign: Word, in session: Session, printingOn output: Console?) {
-    self.effects = effects
+  /// - Parameter output: receives the output of the last program; nil for the process's own.
+  init(
+    from command: CommandTable.Parsed, to line: SystemLine, after sign: Word, in session: Session,
+    printingOn output: Console?
+  ) {
+    effects = command.allEffects
+    context = command.context
     self.line = line
     self.sign = sign
     self.session = session
@@ -29,7 +34,7 @@ struct OutputPipe: Sendable {
   /// - Parameter invoke: runs the command, with its output on the console that it is given.
   func run(_ invoke: @escaping @Sendable (Console?) async throws -> Void) async throws {
     let variables = try session.programVariables(for: line)
-    let check = line.makePipelineCheck(under: session.settings)
+    let check = line.makePipelineCheck(under: session.settings, feedsPut: context.feedsPut)
     defer { check?.removeFiles() }
     session.console.flush()
     session.console.lendTerminal()
@@ -62,7 +67,7 @@ struct OutputPipe: Sendable {
   private var destination: Console.Destination {
     let settings = session.settings
     // Outside strict mode, the programs in a `let` get the session's format, because existing scripts parse it.
-    let ignoresFormat = settings.isStrict || settings.isPipelineStored
+    let ignoresFormat = settings.isStrict || context.feedsPut
     let isTypedPipe = sign.sign == .pipe && !line.isFromAlias && output == nil
     return .redirection(
       replacedFile: replacedFile, isPlain: output?.isPlain == true && ignoresFormat,
@@ -72,7 +77,7 @@ struct OutputPipe: Sendable {
   private func makeSink(running text: String, with variables: [(String, String)], cancelling canceller: Canceller)
     -> ProgramOutput
   {
-    let shell = session.settings.pipesThroughBash ? "bash" : "sh"
+    let shell = context.syntax != .own && Self.isBashInstalled ? "bash" : "sh"
     // If a program such as `head` exits first, cancel the command at its next output, as SIGPIPE would, unless it
     // changes the cluster or runs a finite script. Cancel a watch at once, since its next event may never come.
     let isEndless = effects.contains(.keepsRunning)
@@ -136,7 +141,7 @@ struct OutputPipe: Sendable {
     guard status != ExitStatus.success else { return }
     // At the prompt, add no message: the program has printed its own, or its status only means "not found". A `put`
     // that stores the pipeline has a message of its own.
-    if session.mode == .prompt || session.settings.isPipelineStored, program.startFailure == nil {
+    if session.mode == .prompt || context.feedsPut, program.startFailure == nil {
       throw ExitAfterReport(status: status)
     }
     throw ShellError("exit status \(status)", cause: program.startFailure, status: status, at: sign)

@@ -52,7 +52,6 @@ package final class Redirection: Sendable {
     if let input { session.push(try FileInput(input, outer: session.input)) }
     defer { if input != nil { session.pop() } }
     guard let (line, sign) = self.output else { return try await invoke(output) }
-    let effects = parsed.allEffects
     let name = isPipe ? "the external program" : "the output file"
     if try HeldWrites(session: session).skips(line, named: name, isCaptured: output?.result != nil) {
       // The dry run skips the redirection, but still runs the command, because its failure would stop the script.
@@ -61,7 +60,7 @@ package final class Redirection: Sendable {
       let file = try JobFile(line.paths(with: session.variables).first ?? "", after: sign, in: session)
       try await invoke(Console(sink: file, to: .redirection()))
     } else {
-      try await OutputPipe(from: effects, to: line, after: sign, in: session, printingOn: output).run(invoke)
+      try await OutputPipe(from: parsed, to: line, after: sign, in: session, printingOn: output).run(invoke)
     }
   }
 }

@@ -83,11 +83,11 @@ package struct SystemLine: Sendable {
   var isWait: Bool { text.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace) == ["wait"] }
 
   /// Nil if the line has no pipeline to check, or the settings ask for no check.
-  func makePipelineCheck(under settings: Settings) -> PipelineCheck? {
-    guard settings.checksPipelines else { return nil }
-    let outline = settings.isPipelineStored ? SystemLineOutline(text, isThorough: true) : outline
+  func makePipelineCheck(under settings: Settings, feedsPut: Bool = false) -> PipelineCheck? {
+    guard settings.checksPipelines || feedsPut else { return nil }
+    let outline = feedsPut ? SystemLineOutline(text, isThorough: true) : outline
     // `2>/dev/null` says that the user expects a program to fail. Its incomplete output must still not be stored.
-    let commands = outline.pipedCommands.filter { settings.isPipelineStored || !$0.isSilenced }.map(\.range)
+    let commands = outline.pipedCommands.filter { feedsPut || !$0.isSilenced }.map(\.range)
     return commands.isEmpty ? nil : PipelineCheck(text, checking: commands, readerStarts: outline.readerStarts)
   }
 }

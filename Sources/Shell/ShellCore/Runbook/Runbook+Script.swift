@@ -17,7 +17,8 @@ extension Runbook {
   /// Classifies a script's statement, and parses the command that it stands for.
   package func read(_ statement: Statement) -> (line: Line, kind: LineKind) {
     let kind = LineKind(statement, session.table, session.settings, exported: session.script.exported)
-    let line = session.line(kind.pasted?.statement ?? statement)
+    if let pasted = kind.pasted { return (session.line(pasted.statement).pasted(asEtcdctl: pasted.isForEtcdctl), kind) }
+    let line = session.line(statement)
     guard case .own = kind else { return (line, kind) }
     return (session.lineStoringPipeline(line) ?? line, kind)
   }

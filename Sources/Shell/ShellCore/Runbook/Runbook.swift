@@ -1,6 +1,5 @@
 import ShellInput
 import ShellLanguage
-import ShellTerminal
 
 /// Checks lines that were pasted from a shell script, such as `etcdctl put /a 1`, and reports differences from Bash.
 package struct Runbook: Sendable {
@@ -17,7 +16,6 @@ package struct Runbook: Sendable {
   /// True after a refused line such as `if …; then`. With `--keep-going`, its body must not run unconditionally.
   var mayBeInBlock = false
 
-  private static let isBashInstalled = ChildProcess.isInstalled("bash")
   /// The commands that act on the members named by --endpoints, unless they have --cluster.
   private static let memberCommands = [
     "defrag", "snapshot save", "endpoint health", "endpoint status", "endpoint hashkv",
@@ -116,19 +114,8 @@ package struct Runbook: Sendable {
         """)
   }
 
-  /// Runs a pasted command as a shell script would: without a current directory, and with Bash running its pipes.
-  package func run(asEtcdctl: Bool, _ body: () async throws -> Void) async throws {
-    let savedSettings = session.settings
-    session.change { settings in
-      settings.isEtcdctlLine = asEtcdctl
-      settings.pipesThroughBash = Self.isBashInstalled
-    }
-    defer {
-      session.change { settings in
-        settings.isEtcdctlLine = savedSettings.isEtcdctlLine
-        settings.pipesThroughBash = savedSettings.pipesThroughBash
-      }
-    }
+  /// Runs a pasted command as a shell script would: without a current directory.
+  package func runAtTopLevel(_ body: () async throws -> Void) async throws {
     let directory = session.viewpoint.directory
     session.viewpoint.directory = []
     defer { if session.viewpoint.directory.isEmpty { session.viewpoint.directory = directory } }

@@ -299,8 +299,8 @@ package struct ScriptRunner {
   private var continuesAfterError: Bool { isStartupFile || session.continuesAfterError }
 
   private func run(_ line: Line, pasted: PastedCommand?) async throws {
-    if let pasted {
-      return try await Runbook(in: session).run(asEtcdctl: pasted.isForEtcdctl) { try await run(line, pasted: nil) }
+    if pasted != nil {
+      return try await Runbook(in: session).runAtTopLevel { try await run(line, pasted: nil) }
     }
     guard let interrupts else { return try await session.run(line, on: output) }
     let session = session

@@ -163,7 +163,7 @@ package struct Guards {
   ///
   /// - Returns: the words that got a warning.
   private func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) -> [Word] {
-    let isPattern = parsed.words.first?.hasActiveWildcard == true && session.expandsPatterns
+    let isPattern = parsed.words.first?.hasActiveWildcard == true && session.expandsPatterns(in: parsed.context)
     let maySelectMany = !parsed.flags.isEmpty || parsed.command.maximumWords == .max || isPattern
     guard maySelectMany else { return [] }
     var reported: [Word] = []

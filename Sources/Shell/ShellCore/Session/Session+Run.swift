@@ -188,6 +188,7 @@ extension Invocation {
       inner = try session.line(statement).command.get()
       inner.redirection = redirection
     }
+    inner.context = LineContext(context.syntax, feedsPut: command.syntax == .usual)  // See `storesPipeline`.
     try await session.run(inner, on: output ?? divertedOutput)
   }
 }

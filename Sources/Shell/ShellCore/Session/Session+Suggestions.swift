@@ -8,9 +8,9 @@ extension Session {
 
   /// The error with its cause, remedy and suggested commands, as this session's user should see it.
   ///
-  /// - Parameter isEtcdctlLine: true if the error comes from an `etcdctl` line that is no longer running.
+  /// - Parameter isEtcdctlLine: true if the error comes from an `etcdctl` line.
   package func describe(_ error: ShellError, isEtcdctlLine: Bool = false) -> String {
-    error.text(for: console, as: program, isEtcdctlLine: isEtcdctlLine || settings.isEtcdctlLine, formatter: formatted)
+    error.text(for: console, as: program, isEtcdctlLine: isEtcdctlLine, formatter: formatted)
   }
 
   /// The labelled line that offers a command, written for the shell into which the user will paste it.

@@ -283,13 +283,9 @@ package final class Session: Sendable {
   package func pop() { _ = state.withLock { $0.inputs.removeLast() } }
 
   /// True if unquoted wildcards in a key's name are expanded, and a trailing slash selects a directory.
-  package var expandsPatterns: Bool {
-    let isTypedAtPrompt = isTypedAtPrompt
-    return state.withLock { (isTypedAtPrompt || $0.settings.expandsPatterns) && !$0.settings.isEtcdctlLine }
+  func expandsPatterns(in context: LineContext) -> Bool {
+    !context.isForEtcdctl && (isTypedAtPrompt || state.withLock { $0.settings.expandsPatterns })
   }
-
-  /// True if reading a missing key is an error. It isn't for a script's `etcdctl …` lines, to match etcdctl.
-  package var failsOnMissingKey: Bool { conventions.failsOnMissingKey && (isTypedAtPrompt || !settings.isEtcdctlLine) }
 
   package func connection(toContext name: Word) async throws -> Connection { try await findContext(name, self) }
 

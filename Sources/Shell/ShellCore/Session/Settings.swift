@@ -39,10 +39,6 @@ package struct Settings: Sendable {
   package var warningsAsErrors = WarningsAsErrors.off
   /// Gives wildcards, quotes and a final slash in a script's key names the meaning that they have at the prompt.
   package var expandsPatterns = false
-  /// True while a line that was written for etcdctl runs.
-  package var isEtcdctlLine = false
-  /// True if Bash runs pipes and redirections, instead of `sh`.
-  var pipesThroughBash = false
   /// Prints each line of a script before it runs.
   package var echoes = false
   /// Turns masking off, except for the history and login passwords.
@@ -55,8 +51,6 @@ package struct Settings: Sendable {
   package var decodesValues = true
   /// Shows output in a pager if it doesn't fit on the screen.
   var isPaging = true
-  /// True while `put` reads its value from a pipeline.
-  package var isPipelineStored = false
   /// The names defined by `alias`. The first word of each value is a command.
   package var aliases: [String: [Word]] = [:]
   /// The names defined by `context`.
@@ -67,7 +61,7 @@ package struct Settings: Sendable {
   package var treatsWarningsAsErrors: Bool { warningsAsErrors != .off }
 
   /// True if a pipeline fails when any of its programs does.
-  var checksPipelines: Bool { isStrict || treatsWarningsAsErrors || isPipelineStored }
+  var checksPipelines: Bool { isStrict || treatsWarningsAsErrors }
 
   /// Replaces an alias at the beginning of the words by its command.
   ///

@@ -11,6 +11,7 @@ extension CommandTable {
     package var wordsBeforeDashes: Int?
     package var flags = FlagValues()
     package var isBackground = false
+    package var context = LineContext()
     package var redirection: Redirection?
     private(set) var nesting: Nesting?
 

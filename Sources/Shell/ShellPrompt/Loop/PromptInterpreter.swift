@@ -81,22 +81,17 @@ struct PromptInterpreter: Sendable {
     case .identity: return session.console.writeLine(identity.escapingControls)
     case .command: break
     }
-    let isForEtcdctl = command.pasted?.isForEtcdctl == true && command.pipedPut == nil  // Only etch has `| put KEY`.
     if command.needsApproval {
       // After `cd`, run a pasted line untranslated, because a correction's keys would be relative to the directory.
       if command.pasted != nil, !session.viewpoint.directory.isEmpty {
-        return try await runbook.run(asEtcdctl: isForEtcdctl) { try await session.run(command.original) }
+        return try await execute(command.original, of: command)
       }
       throw Correction([command.statement], because: command.reasons)
     }
     if command.isChanged { showTranslation(command.statement) }
     try await restoreTunnel(for: command)
     do {
-      if command.pasted == nil {
-        try await execute(command)
-      } else {
-        try await runbook.run(asEtcdctl: isForEtcdctl) { try await execute(command) }
-      }
+      try await execute(command.statement, of: command)
     } catch let error as ShellError where error.missingSlashOffset != nil {  // Inserting a slash would fix it.
       guard let corrected = command.typed.corrected(for: error) else { throw error }
       // Don't offer a correction that skips confirmation. `--yes` was removed, but may remain in an alias or in `-ry`.
@@ -125,9 +120,12 @@ struct PromptInterpreter: Sendable {
     return true
   }
 
-  private func execute(_ command: Translation) async throws {
-    let line = session.line(command.statement)
-    try await session.run(session.lineStoringPipeline(line) ?? line, on: nil)
+  private func execute(_ statement: Statement, of command: Translation) async throws {
+    let parsed = session.line(statement)
+    let line = session.lineStoringPipeline(parsed) ?? parsed
+    guard let pasted = command.pasted else { return try await session.run(line, on: nil) }
+    let isForEtcdctl = pasted.isForEtcdctl && command.pipedPut == nil  // Only etch has `| put KEY`.
+    try await runbook.runAtTopLevel { try await session.run(line.pasted(asEtcdctl: isForEtcdctl), on: nil) }
   }
 
   /// Returns the listing that a kubectl user means by `get pods` or `get members`. Called if there is no such key.
