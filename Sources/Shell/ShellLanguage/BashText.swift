@@ -1,4 +1,4 @@
-/// Finds the parts of a text that Bash would interpret, such as variables and expansions, without evaluating them.
+/// Finds the parts of etch's own arguments that Bash would interpret, such as variables and expansions.
 ///
 /// For example, `2>"$dir"/'a;b'` has the variable `dir`. Its ``unquoted`` text is `2>"""/"`, where the first three `"`
 /// stand for the two double quotes and the variable, and the last one for `'a;b'`.
@@ -18,14 +18,7 @@ public struct BashText {
   private var isQuoted: Bool
 
   /// Reads the words as they were typed.
-  public init(_ words: ArraySlice<Word>) {
-    var text: [UInt8] = []
-    for index in words.indices {
-      if index > words.startIndex { text.append(UInt8(ascii: " ")) }
-      text += words[index].origin == .hereDocument ? Array("<<EOF".utf8) : words[index].source
-    }
-    self.init(text, isHereDocument: false)
-  }
+  public init(_ words: ArraySlice<Word>) { self.init(words.typedText, isHereDocument: false) }
 
   public init(_ text: [UInt8], isHereDocument: Bool) {
     rest = text[...]
@@ -109,7 +102,13 @@ public struct BashText {
   }
 }
 
-extension Word {
-  /// The word as it was typed. A quoted word that etch has generated has no source, so `''` stands in for it.
-  fileprivate var source: [UInt8] { quotedSource ?? (origin == .bare ? bytes : Array("''".utf8)) }
+extension ArraySlice<Word> {
+  /// The words as they were typed. A quoted word that etch has generated has no source, so `''` stands in for it.
+  package var typedText: [UInt8] {
+    let sources = map { word -> [UInt8] in
+      if word.origin == .hereDocument { return [UInt8]("<<EOF".utf8) }
+      return word.quotedSource ?? (word.origin == .bare ? word.bytes : [UInt8]("''".utf8))
+    }
+    return [UInt8](sources.joined(separator: " ".utf8))
+  }
 }

@@ -90,7 +90,9 @@ struct PromptInterpreterTests {
   }
 
   @Test(arguments: ["grep 'a; rm b' | diff - f", "cat > log 2>&1 && env rm f", "cat > f && cat f; echo done"])
-  func systemProgramsMayFollowAPipe(text: String) { #expect(MisplacedCommand(in: text, .standard, Settings()) == nil) }
+  func systemProgramsMayFollowAPipe(text: String) {
+    #expect(MisplacedCommand(in: SystemLine(text), .standard, Settings()) == nil)
+  }
 
   @Test(arguments: [("ls -t", "bca"), ("ls -ltr", "acb"), ("ll -S", "cab"), ("ls -Sr", "bac")])
   func sortedListings(command: String, names: String) async throws {

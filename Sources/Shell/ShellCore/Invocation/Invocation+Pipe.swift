@@ -37,12 +37,10 @@ extension Invocation {
   /// True if a typed pipe begins with a pager or a search, whose results a person usually reads.
   /// That excludes `| grep … | jq` and `| grep ^port`, which need the values by themselves.
   package var feedsPagerOrSearch: Bool {
-    guard typedPipeProgram.map(Self.searchTools.contains) == true, let text = typedPipeline?.text else {
+    guard typedPipeProgram.map(Self.searchTools.contains) == true, let commands = typedPipeline?.commands else {
       return feedsPager
     }
-    let programs = text.split(separator: "|").compactMap { $0.split(whereSeparator: \.isWhitespace).first }
-    return !text.contains("^")
-      && !programs.contains { Self.jsonTools.contains(String($0.split(separator: "/").last ?? "")) }
+    return !commands.contains { Self.jsonTools.contains($0.name) || $0.words.contains { $0.text.contains("^") } }
   }
 
   /// The lines of a text as they are stored, because a search would miss escaped quotes. Other values take one line.
@@ -69,7 +67,8 @@ extension Invocation {
 
   /// True if the jq filter after `-w json` names a field of a Kubernetes object, rather than of etcd's response.
   package func pipeSelectsFields(of kvs: [KeyValue], isOneKey: Bool) -> Bool {
-    guard format == .json, pipeReader == .json, session.settings.decodesValues, let pipeline = typedPipeline?.text,
+    guard format == .json, pipeReader == .json, session.settings.decodesValues,
+      let pipeline = typedPipeline?.outline.tokens.map(\.text).joined(separator: " "),
       !pipeline.contains("kvs")  // A filter that mentions `kvs` was written for etcd's response.
     else { return false }
     // A Kubernetes Event also has a `count` field. When a range is read, assume that the response's field is meant.

@@ -16,10 +16,7 @@ extension Line {
     guard put.first?.isKeyword("put") == true, !put.contains(where: { $0.bytes.contains(pipeByte) }) else { return nil }
     var source = Statement(words: Array(statement.words[..<lastPipe]), line: statement.line)
     if lastPipe > tail.index {
-      // Count from the start, because a comment after `put` may contain a `|` too.
-      let programs = statement.words[(tail.index + 1)..<lastPipe].flatMap { $0.quotedSource ?? $0.bytes }
-      let pipes = tail.text.indices.filter { tail.text[$0] == pipeByte }
-      guard let end = pipes.dropFirst(programs.count { $0 == pipeByte }).first else { return nil }
+      guard let end = SystemLineOutline(tail.text).lastPipe else { return nil }
       tail.text.removeSubrange(end...)
       source.tail = tail
     }

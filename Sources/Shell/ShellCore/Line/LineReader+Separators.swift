@@ -45,7 +45,7 @@ extension LineReader {
 
   /// The lines are not joined as in a Unix shell, because the next one may be etch's own, such as `rm`.
   private mutating func refuseUnfinishedSystemLine(in parsed: CommandTable.Parsed) throws(ShellError) {
-    guard let text = parsed.systemText, let sign = SystemLineScanner(text).trailingOperator else { return }
+    guard let sign = parsed.systemLine?.trailingOperator else { return }
     refusedOperator = words.last
     throw .badArguments(
       "a line cannot end with \(sign)",

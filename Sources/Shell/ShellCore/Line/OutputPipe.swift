@@ -34,7 +34,7 @@ struct OutputPipe: Sendable {
   /// - Parameter invoke: runs the command, with its output on the console that it is given.
   func run(_ invoke: @escaping @Sendable (Console?) async throws -> Void) async throws {
     let variables = try session.programVariables(for: line)
-    let check = line.makePipelineCheck(under: session.settings, feedsPut: context.feedsPut)
+    let check = PipelineCheck(line, isStored: output?.result != nil)
     defer { check?.removeFiles() }
     session.console.flush()
     session.console.lendTerminal()

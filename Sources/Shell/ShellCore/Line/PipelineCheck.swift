@@ -1,81 +1,102 @@
+import GoText
 import Platform
+import ShellLanguage
 
 /// Rewrites a line for the system shell so that it fails if a program in the middle of a pipeline fails.
 ///
 /// `pipefail` is no substitute: not every `sh` has it, and it also fails for `grep` without a match and for `| head`.
+///
+/// Each stage runs within a subshell that keeps the stage's pipes open until it has judged the status. So a reader that
+/// waits for the end of its input can't finish before its writer is judged, and a writer can't notice that its reader
+/// has left before that is recorded.
 struct PipelineCheck: Sendable {
-  let text: String
-  /// Holds a marker file for each "reader": a program such as `head` that may exit before it has read all its input.
-  /// The reader's file is emptied when it exits.
-  private let directory: String?
-  private let markerFiles: Set<String>
+  /// The programs whose status 1 means "no match" or "false".
+  private static let predicates: Set = [
+    "grep", "egrep", "fgrep", "zgrep", "bzgrep", "xzgrep", "pgrep", "rg", "ag", "ack", "pidof", "diff", "cmp", "test",
+    "[", "[[", "expr", "which",
+  ]
+  /// The builtins that neither read their input nor fail.
+  private static let printers: Set = ["echo", "printf", "true", ":"]
 
-  /// The shell functions that the rewritten line calls. They run in subshells, so they report a failure with SIGUSR1.
+  /// The shell functions that the rewritten line calls. Each pipe has a file, which is empty once its reader is done.
   ///
-  /// - `etch_mark FILE` fills a marker file. It appends, because a shared file must never be empty in between.
-  /// - `etch_read FILE COMMAND…` runs a reader, and empties its marker file before the pipe closes.
-  /// - `etch_check STATUS NAME ALLOWED FILE` fails the line unless the status is allowed or 141 (SIGPIPE). Once the
-  ///   reader has exited, it also accepts the broken-pipe statuses of Python (1, 120), curl (23) and xargs (123, 125).
+  /// - `etch_begin FILE…` fills the files of a pipeline. If it can't, as on a full disk, only SIGPIPE (141) is excused.
+  /// - `etch_resume` gives a stage the `$?` and `set -e` that it would have had.
+  /// - `etch_end STATUS INPUT OUTPUT ALLOWED NAME` judges a stage unless OUTPUT is empty, and records that it is done.
+  ///   It runs in a subshell, so it reports a failure with SIGUSR1. It records a predicate's status 1 in OUTPUT.false.
   private static let functions = """
     trap 'exit 1' USR1; \
-    etch_mark() { printf reading 2>/dev/null >>"$1" || true; }; \
-    etch_read() { etch_file=$1; shift; etch_status=0; "$@" || etch_status=$?; \
-    true 2>/dev/null >|"$etch_file" || true; return $etch_status; }; \
-    etch_check() { etch_allowed="141 $3"; \
-    if [ -n "$4" ] && [ ! -s "$4" ]; then etch_allowed="$etch_allowed 1 23 120 123 125"; fi; \
-    case " $etch_allowed " in *" $1 "*) ;; \
-    *) echo "$2 failed with status $1 inside a pipeline; to ignore the failure, write (PROGRAM || true)" >&2; \
-    kill -USR1 $$;; esac; };
+    etch_begin() { etch_last=$? etch_options=$- etch_blind=; \
+    for etch_file do echo 2>/dev/null >>"$etch_file" || etch_blind=1; done; }; \
+    etch_resume() { case $etch_options in *e*) set -e;; esac; return $etch_last; }; \
+    etch_end() { if [ -n "$3" ] && { [ -n "$etch_blind" ] || [ -s "$3" ]; }; then \
+    case " 0 $4 ${etch_blind:+141} " in *" $1 "*) [ $1 != 1 ] || true 2>/dev/null >>"$3.false";; \
+    *) echo "$5 failed with status $1 inside a pipeline; to ignore the failure, write (PROGRAM || true)" >&2; \
+    kill -USR1 $$;; esac; fi; \
+    [ -z "$2" ] || true 2>/dev/null >|"$2"; return $1; };
     """
 
-  /// Turns `a | head` into `{ etch_mark FILE; a || etch_check $? 'a' '' FILE; } | etch_read FILE head`.
-  init(_ line: String, checking commands: [Range<Int>], readerStarts: Set<Int>) {
-    var bytes = Array(line.utf8)
-    var directory: String?
-    var markers: [Int: String] = [:]  // The path of each reader's marker file, by the reader's byte offset.
-    var insertions: [Int: String] = [:]  // The text to insert, by byte offset.
-    for range in commands {
-      let command = String(decoding: bytes[range], as: UTF8.self)
-      let rest = String(decoding: bytes[range.upperBound...], as: UTF8.self)
-      var opening = " { "
-      var marker = "''"
-      // Look for a later command in the pipeline that may exit early: `head`, `grep -q` or `grep -m`.
-      if let beforeReader = rest.prefixMatch(of: /[^;&]*?\|(?=\s*(?:head\b|grep -\w*[qm]))/)?.output {
-        let reader = range.upperBound + beforeReader.utf8.count
-        directory = directory ?? UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")
-        if let directory, readerStarts.contains(reader) { markers[reader] = "\(directory)/\(reader)" }
-        // Without a marker file, use /dev/null. It is always empty, so the reader is assumed to have exited.
-        marker = Self.quoted(markers[reader] ?? "/dev/null")
-        opening += "etch_mark \(marker); "
+  private(set) var text = Self.functions
+  private let directory: String?
+  private var files: [String] = []
+  /// The files that show that a predicate had status 1, with its name.
+  private var predicateFiles: [(path: String, name: String)] = []
+
+  /// Nil if the line has no pipeline to check.
+  ///
+  /// - Parameters:
+  ///   - isStored: true if `let` or `put` stores the output.
+  ///   - isJob: true if etch waits for the line, although it ends in `&`.
+  init?(_ line: SystemLine, isStored: Bool, isJob: Bool = false) {
+    let outline = line.outline
+    // Without `wait`, a background pipeline outlives the shell that should hear of its failure.
+    let isAwaited = isJob || outline.commands.contains { $0.name == "wait" }
+    let pipelines = outline.pipelines.filter { !$0.isHandled && (isAwaited || !$0.isInBackground) }
+    guard outline.isReliable, !pipelines.isEmpty else { return nil }
+    directory = UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")
+    var insertions: [Int: String] = [:]  // By byte offset.
+    for pipeline in pipelines {
+      // Without a directory, name files that can't be created.
+      let paths = pipeline.stages.dropLast().map { [directory] in "\(directory ?? "/dev/null")/\($0.range.upperBound)" }
+      files += paths
+      let pipes = paths.map { shellQuoted($0.utf8) }
+      let programs = pipeline.stages.map { outline.commands[$0.commands] }
+      // A printer is done at once. It excuses only SIGPIPE, so that the result of `false | true` isn't left to chance.
+      let isPrinter = programs.map { $0.allSatisfy { Self.printers.contains($0.name) } }
+      for (index, stage) in pipeline.stages.enumerated() {
+        let isLast = index == pipes.count
+        let names = programs[index].map(\.name).filter { !Self.printers.contains($0) && $0 != "read" && $0 != "" }
+        let name = Self.shownName(of: programs[index])
+        var allowed: [Int32] = isJob ? [128 + SIGTERM] : []  // Scripts stop their own servers with `!kill`.
+        if !isLast, isPrinter[index + 1] { allowed.append(128 + SIGPIPE) }
+        if !isLast, !names.isEmpty, names.allSatisfy(Self.predicates.contains) {
+          allowed.append(1)
+          predicateFiles.append((paths[index] + ".false", name))
+        }
+        // `2>/dev/null` says that the user expects a failure. The incomplete output must still not be stored.
+        let output = isLast || (stage.isSilenced && !isStored) ? "''" : pipes[index]
+        let input = index == 0 || isPrinter[index] ? "''" : pipes[index - 1]
+        let arguments = "\(input) \(output) '\(allowed.map(String.init).joined(separator: " "))' '\(name)'"
+        let begin = index == 0 ? " { etch_begin \(pipes.joined(separator: " "));" : ""
+        insertions[stage.range.lowerBound] = begin + " { set +e; ( etch_resume && :; "
+        insertions[stage.range.upperBound] = " ); etch_end $? \(arguments); } " + (isLast ? "; } " : "")
       }
-      let name = command.firstMatch(of: /[\w.\/-]+(?=[\s)]|$)/)?.output ?? "a program"  // For the message.
-      let allowed = Self.noMatchStatuses(of: command, followedBy: rest)
-      insertions[range.lowerBound, default: ""] += opening
-      insertions[range.upperBound, default: ""] += " || etch_check $? '\(name)' '\(allowed)' \(marker); } "
     }
-    for (reader, marker) in markers { insertions[reader, default: ""] += " etch_read \(Self.quoted(marker)) " }
+    var bytes = Array(line.text.utf8)
     for (index, text) in insertions.sorted(by: { $0.key > $1.key }) { bytes.insert(contentsOf: text.utf8, at: index) }
-    text = Self.functions + String(decoding: bytes, as: UTF8.self)
-    self.directory = directory
-    markerFiles = Set(markers.values)
+    text += String(decoding: bytes, as: UTF8.self)
   }
 
   /// Call this when the line has ended.
   func removeFiles() {
-    for file in markerFiles { unlink(file) }
+    for file in files + predicateFiles.map(\.path) { unlink(file) }
     if let directory { rmdir(directory) }
   }
 
-  private static func quoted(_ path: String) -> String { "'" + path.replacing("'", with: #"'\''"#) + "'" }
-
-  /// The exit statuses, separated by spaces, with which a command reports an empty result rather than a failure.
-  private static func noMatchStatuses(of command: String, followedBy rest: String) -> String {
-    // `ls PATTERN` exits with 1 or 2 if nothing matches, but an empty list is valid input for counting or looping.
-    let listsPattern = command.contains(/^\s*ls\s.*[*?]/)
-    if listsPattern, rest.contains(/^[^;&]*\|\s*(wc|xargs|while)\b/) { return "1 2" }
-    // These programs exit with 1 for "no match" or "false", which xargs turns into 123. `$PROGRAM` may be one of them.
-    let isPredicate = command.contains(
-      /(^|[\s(\/])(\w*grep|rg|ag|ack|diff|cmp|test|\[|expr|which|command -v|jq -\w*e\w*)\s|^\s*"?\$/)
-    return isPredicate ? "1 123" : ""
+  /// A name that is safe within quotes. The arguments are left out, because they may contain a password.
+  private static func shownName(of commands: ArraySlice<SystemCommand>) -> String {
+    let names = commands.filter { $0.isSubstituted == commands.last?.isSubstituted }.map(\.name)
+    let isPlain = names.count == 1 && names[0].utf8.allSatisfy { Word.isNameCharacter($0) || ".+-[".utf8.contains($0) }
+    return isPlain && !names[0].isEmpty ? names[0] : "a command"
   }
 }

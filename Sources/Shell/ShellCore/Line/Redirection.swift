@@ -24,7 +24,7 @@ package final class Redirection: Sendable {
   }
 
   /// The line that the system shell runs; nil if only the input is redirected.
-  package var systemText: String? { output?.line.text }
+  package var systemLine: SystemLine? { output?.line }
 
   var effects: Effects {
     var effects = Effects.readsFiles.when(input != nil)

@@ -3,19 +3,25 @@ import Platform
 import ShellFlags
 import ShellLanguage
 
-/// A line for the system shell: the text after `!`, `|` or `>`. That shell reads it; etch only finds its pipes and the
-/// files that it writes.
+/// A line for the system shell: the text after `!`, `|` or `>`. That shell reads it; etch only finds its commands, its
+/// pipes and the files that it writes.
 package struct SystemLine: Sendable {
+  /// The builtins that act on the shell itself, and so on the commands that follow.
+  static let stateBuiltins: Set = [
+    ".", "alias", "cd", "declare", "eval", "export", "let", "popd", "pushd", "read", "readonly", "set", "shift",
+    "shopt", "source", "trap", "umask", "unset",
+  ]
+
   let text: String
   /// True if the line was generated for `> FILE` or `>> FILE`.
   private(set) var isFileRedirection = false
   /// True if the text comes from the definition of an alias.
   var isFromAlias = false
-  private let outline: SystemLineOutline
+  let outline: SystemLineOutline
 
   package init(_ text: String) {
     self.text = text
-    outline = SystemLineOutline(text)
+    outline = SystemLineOutline(text.utf8)
   }
 
   /// Creates the line for `> FILE` or `>> FILE`, which copies its standard input to that file.
@@ -25,6 +31,28 @@ package struct SystemLine: Sendable {
     isFileRedirection = true
   }
 
+  /// The commands, apart from those that compute an argument.
+  var commands: [SystemCommand] { outline.commands.filter { !$0.isSubstituted } }
+
+  /// The words of the first command, with its program's name in place of a path.
+  var firstWords: [String] {
+    guard let command = commands.first else { return [] }
+    return [command.name] + command.call.dropFirst().map(\.text)
+  }
+
+  /// False for a plain `> FILE`, but true for `> FILE && PROGRAM`.
+  var runsPrograms: Bool { !isFileRedirection || outline.commands.count > 1 }
+
+  var isWait: Bool { outline.tokens.map(\.bareWord) == ["wait"] }
+
+  /// The `&&`, `||` or `|` at the end; nil if there is none.
+  var trailingOperator: String? {
+    guard let last = outline.tokens.last, last.kind == .separator else { return nil }
+    return ["&&", "||", "|"].contains(last.text) ? last.text : nil
+  }
+
+  // MARK: Files
+
   /// The files that the line writes with `>` and, unless `onlyReplaced` is true, with `>>`. Devices are left out.
   func files(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
     paths(with: variables, onlyReplaced: onlyReplaced).filter { !$0.hasPrefix("/dev/") }
@@ -32,62 +60,55 @@ package struct SystemLine: Sendable {
 
   /// The targets of `>` and `>>`, including devices, with their variables expanded.
   func paths(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
-    let targets = outline.targets.filter { !onlyReplaced || !$0.isAppended }
-    return targets.map { target in
-      var word = target.name
-      try? word.replaceVariables { name, _ in
-        if let value = variables.values[name] { return value }
-        return Array((environmentVariable(name) ?? "").utf8)
-      }
-      return String(decoding: HomePath.expanded(word.bytes), as: UTF8.self)
-    }
+    outline.commands.flatMap { $0.targets(onlyReplaced: onlyReplaced) }.compactMap { $0.path(with: variables) }
   }
 
   /// The first variable in a target's name that is set neither by etch, the environment nor the line itself.
   func unknownName(in variables: Variables) -> String? {
-    // A name that also appears without `$` or `${`, as in `f=1` or `for f in`, is assumed to be set by the line.
-    let tokens = text.split { !$0.isLetter && !$0.isNumber && !"_${".contains($0) }
-    return outline.targets.flatMap(\.name.references).map(\.name).first {
-      variables.values[$0] == nil && environmentVariable($0) == nil && !tokens.contains($0[...])
+    let targets = outline.commands.flatMap { $0.targets() }.filter { !$0.isComputed }
+    return targets.flatMap(\.variables).map(\.name).first { name in
+      // A name that also appears without `$`, as in `f=1` or `for f in`, is assumed to be set by the line.
+      variables.valueForPrograms(name) == nil && !outline.tokens.contains { ($0.assignedName ?? $0.bareWord) == name }
     }
   }
 
   /// True if the line was generated for `> FILE` or `>> FILE`, and that file is known to be unwritable.
   func isFileUnwritable(with variables: Variables) -> Bool {
-    guard isFileRedirection, unknownName(in: variables) == nil else { return false }
-    let firstCommand = SystemLine(String(text.prefix { !"|;&".contains($0) }))
-    // Give up on command substitutions and other expansions, because only the system shell knows their result.
-    if firstCommand.text.contains(where: "`(".contains) { return false }
-    return firstCommand.files(with: variables).contains { path in
-      if path.contains(where: "$~*?[{".contains) { return false }
+    guard isFileRedirection, unknownName(in: variables) == nil, let first = commands.first else { return false }
+    return first.targets().compactMap { $0.path(with: variables) }.contains { path in
+      // Give up on devices, and on names that the system shell may expand further.
+      if path.hasPrefix("/dev/") || path.contains(where: "~*?[{".contains) { return false }
       let isDirectory = access(path + "/", F_OK) == 0
       if isDirectory { return true }
       let exists = access(path, F_OK) == 0
       return access(exists ? path : PosixDisk.folder(of: path), W_OK) != 0
     }
   }
+}
 
-  /// The words of the first command, with its program's name in place of a path.
-  var firstWords: [String] {
-    var words = text.prefix { $0 != "|" }.split(whereSeparator: \.isWhitespace)
-    if let name = words.first?.split(separator: "/").last { words[0] = name }
-    return words.map(String.init)
+extension SystemCommand {
+  /// The words after `>` and, unless `onlyReplaced` is true, after `>>`.
+  fileprivate func targets(onlyReplaced: Bool = false) -> [SystemToken] {
+    redirections.filter { sign, _ in
+      let sign = sign.drop(while: \.isNumber)
+      return sign == ">" || sign == ">|" || (sign == ">>" && !onlyReplaced)
+    }.map(\.target)
   }
+}
 
-  /// False for a plain `> FILE`, but true for `> FILE && PROGRAM`.
-  var runsPrograms: Bool { !isFileRedirection || text.contains(where: "|;&(`".contains) }
+extension SystemToken {
+  /// The word with `~` and its variables expanded. Nil for a name such as `out-$(date)`.
+  fileprivate func path(with values: Variables) -> String? {
+    if isComputed { return nil }
+    var path = bytes
+    for (name, range) in variables.reversed() { path.replaceSubrange(range, with: values.valueForPrograms(name) ?? []) }
+    return String(decoding: HomePath.expanded(path), as: UTF8.self)
+  }
+}
 
-  /// True if the whole line is one command or pipeline that ends in `&`.
-  var isBackground: Bool { outline.isBackground }
-
-  var isWait: Bool { text.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace) == ["wait"] }
-
-  /// Nil if the line has no pipeline to check, or the settings ask for no check.
-  func makePipelineCheck(under settings: Settings, feedsPut: Bool = false) -> PipelineCheck? {
-    guard settings.checksPipelines || feedsPut else { return nil }
-    let outline = feedsPut ? SystemLineOutline(text, isThorough: true) : outline
-    // `2>/dev/null` says that the user expects a program to fail. Its incomplete output must still not be stored.
-    let commands = outline.pipedCommands.filter { feedsPut || !$0.isSilenced }.map(\.range)
-    return commands.isEmpty ? nil : PipelineCheck(text, checking: commands, readerStarts: outline.readerStarts)
+extension Variables {
+  /// The value that `$NAME` has in the system shell.
+  func valueForPrograms(_ name: String) -> [UInt8]? {
+    values[name] ?? environmentVariable(name).map { Array($0.utf8) }
   }
 }

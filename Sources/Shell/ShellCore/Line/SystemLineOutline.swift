@@ -1,120 +1,207 @@
 import ShellLanguage
 
-/// The pipes and the written files in a line of the system shell. Text in quotes is skipped.
+/// The commands and pipelines that the tokens of a line for the system shell form.
 struct SystemLineOutline: Sendable {
-  /// The byte ranges of the commands that write to a pipe, unless the line tests the pipeline with `if` or `||`.
-  /// A silenced command has `2>/dev/null`.
-  private(set) var pipedCommands: [(range: Range<Int>, isSilenced: Bool)] = []
-  /// The positions that follow each pipe operator.
-  private(set) var readerStarts: Set<Int> = []
-  /// True if the line's first list of commands ends in `&`, and nothing follows it.
-  private(set) var isBackground = false
-  /// The words after `>` and `>>`.
-  private(set) var targets: [(name: Word, isAppended: Bool)] = []
+  /// A command or a block in a pipeline.
+  struct Stage {
+    var range: Range<Int>
+    /// The positions of its commands in the outline's.
+    var commands: Range<Int>
+    /// True if the stage itself has `2>/dev/null`.
+    var isSilenced = false
+  }
 
-  /// The state within one pair of parentheses.
+  struct Pipeline {
+    let stages: [Stage]
+    /// True if the line tests the status with `||`, `!`, `if`, `while` or `until`.
+    var isHandled = false
+    var isInBackground = false
+  }
+
+  /// The state of the whole line, or of a block or a substitution in it.
   private struct Level {
-    var listStart: Int  // Where the current list begins: commands joined by `|`, `&&` or `||`.
-    var commandStart: Int
-    /// True in the condition of an `if`, `while` or `until`, and after `!`.
+    /// The token that began the level; empty for the line.
+    var opening = ""
+    var command = SystemCommand()
+    var redirection: String?  // An operator whose target is still to come.
+    var stage: Stage?
+    var earlierStages: [Stage] = []
+    /// The position of the first pipeline in the current list, whose commands are joined by `|`, `&&` and `||`.
+    var listStart = 0
     var isTested = false
-    /// The starts of the loops, conditions and braces that are open.
-    var blockStarts: [Int] = []
+    var isNegated = false
+    /// Set within `for NAME in …`, a pattern of `case`, or `[[ … ]]`, whose words and operators are no commands.
+    var skipsUpTo: String?
   }
 
-  /// - Parameter isThorough: also looks for pipes after `$((…))`, and after quoted text that resembles unsupported syntax.
-  ///   Only `| put` does so, because existing scripts rely on such lines not being checked or waited for.
-  init(_ text: String, isThorough: Bool = false) {
-    let bytes = Array(text.utf8) + [UInt8(ascii: "\n")]
-    var levels = [Level(listStart: 0, commandStart: 0)]
-    var scanner = SystemLineScanner()
-    var targetStart: Int?  // The position after a `>` whose file name has not ended yet.
-    // Stop looking for pipes at `case`, `((`, `[[`, a function or a here-document, which would need a real parser.
-    let unsupported = text.matches(of: /(?:^|[\s;(])(case)\s|\(\(|\(\s*\)|<<|\[\[/)
-    let unsupportedStarts = Set(unsupported.map { text.utf8[..<($0.1 ?? $0.0).startIndex].count })
-    var isUnsupported = false
-    var arithmeticDepth: Int?  // The scanner's depth within `$((…))`, where `|` is no pipe.
-    var isFirstList = true
-    for (index, byte) in bytes.enumerated() {
-      let previousByte = index > 0 ? bytes[index - 1] : UInt8(ascii: " ")
-      if let depth = arithmeticDepth, scanner.depth < depth { arithmeticDepth = nil }
-      if arithmeticDepth == nil, unsupportedStarts.contains(index) {
-        if isThorough, previousByte == UInt8(ascii: "$"), bytes[index...].starts(with: "((".utf8) {
-          arithmeticDepth = scanner.depth + 1
-        } else if !isThorough || !scanner.isInText {
-          isUnsupported = true
-        }
-      }
-      let isEscaped = scanner.isEscaping
-      let wasInQuotes = scanner.isInQuotes
-      scanner.read(byte)
-      // The parentheses of `${NAME:-$(…)}` lead out of quotes and back, and belong to the command.
-      if isEscaped || (wasInQuotes && scanner.isInQuotes) {
-        continue
-      } else if byte == UInt8(ascii: "#"), RequestLine.isBlank(previousByte) {  // A comment ends the line.
-        return
-      } else if " \t\n;&|<>()".utf8.contains(byte) {
-        // This delimiter ends a file name, unless it is only a blank between the `>` and the name.
-        if let start = targetStart, !bytes[start..<index].trimmed.isEmpty || !RequestLine.isBlank(byte) {
-          // Skip a name such as `out-$(date)`, which is known only when the line runs.
-          if byte != UInt8(ascii: "(") { addTarget(bytes, start..<index) }
-          targetStart = nil
-        }
-        if byte == UInt8(ascii: ">") { targetStart = index + 1 }
-        if byte == UInt8(ascii: "\n") { return }
-        if isUnsupported || arithmeticDepth != nil { continue }
-        if byte == UInt8(ascii: "(") {
-          levels.append(
-            Level(listStart: index + 1, commandStart: index + 1, isTested: levels[levels.count - 1].isTested))
-        } else if byte == UInt8(ascii: ")"), levels.count > 1 {
-          levels.removeLast()
-        } else if ";&|".utf8.contains(byte), !"<>".utf8.contains(previousByte) {  // Not `2>&1` or `>|`.
-          endCommand(at: index, in: bytes, &levels[levels.count - 1])
-          let endsTopLevelList = levels.count == 1 && levels[0].blockStarts.isEmpty && levels[0].listStart == index + 1
-          if isFirstList, endsTopLevelList {
-            isFirstList = false
-            let next = bytes[(index + 1)...].first { !" \t\n".utf8.contains($0) }
-            isBackground = byte == UInt8(ascii: "&") && (next == nil || next == UInt8(ascii: "#"))
-          }
-        }
-      }
+  private static let closings = [
+    "(": ")", "{": "}", "if": "fi", "while": "done", "until": "done", "for": "done", "case": "esac",
+  ]
+  private static let unsupportedKeywords: Set = ["function", "select", "coproc"]
+
+  let tokens: [SystemToken]
+  private(set) var commands: [SystemCommand] = []
+  /// Those with more than one stage.
+  private(set) var pipelines: [Pipeline] = []
+  /// The position of the last `|` outside all blocks.
+  private(set) var lastPipe: Int?
+  /// True if the whole line is one list of commands that ends in `&`.
+  private(set) var isBackground = false
+  /// False if the line has a syntax error or rare syntax, such as a here-document, so that the pipelines may be wrong.
+  private(set) var isReliable: Bool
+  /// False if the line ends within quotes or parentheses.
+  let isComplete: Bool
+
+  private var level = Level()
+  private var outerLevels: [Level] = []
+  private var isInFirstList = true
+
+  init(_ bytes: some Sequence<UInt8>) {
+    let scanner = SystemLineScanner(bytes)
+    tokens = scanner.tokens
+    isComplete = scanner.isComplete
+    isReliable = scanner.isComplete && !scanner.hasEscapeInBackticks
+    for index in tokens.indices { read(at: index) }
+    if !outerLevels.isEmpty { isReliable = false }
+    endList()
+    while !outerLevels.isEmpty {
+      level = outerLevels.removeLast()
+      endList()
     }
   }
 
-  private mutating func addTarget(_ bytes: [UInt8], _ range: Range<Int>) {
-    let words = try? Tokenizer.firstStatement(in: "> " + String(decoding: bytes[range], as: UTF8.self))?.words
-    guard let name = words?.dropFirst().first else { return }
-    targets.append((name, bytes[..<range.lowerBound].suffix(2).elementsEqual(">>".utf8)))
+  private mutating func read(at index: Int) {
+    let token = tokens[index]
+    switch token.kind {
+    case .substitutionStart:
+      open(token)
+      if token.text != "<(", token.text != ">(" { level.command.isSubstituted = true }
+    case .substitutionEnd:
+      endList(inBackground: level.opening == ">(")
+      close(token, matches: Self.closings[level.opening] == nil)
+    case _ where level.skipsUpTo != nil: skip(token)
+    case .redirection:
+      if token.text.hasSuffix("<<"), !token.text.hasSuffix("<<<") { isReliable = false }
+      extendStage(over: token)
+      level.redirection = token.text
+    case .word:
+      if level.redirection == nil, level.command.words.isEmpty, readKeyword(token) { return }
+      extendStage(over: token)
+      guard let sign = level.redirection.take() else { return level.command.words.append(token) }
+      level.command.redirections.append((sign, token))
+      if sign.hasPrefix("2>"), token.text == "/dev/null" { level.stage?.isSilenced = true }
+    case .separator: readSeparator(at: index)
+    }
   }
 
-  /// Handles the `;`, `&` or `|` at `index`: tracks the blocks that the command opens or closes, and records a pipe.
-  private mutating func endCommand(at index: Int, in bytes: [UInt8], _ level: inout Level) {
-    let command = String(decoding: bytes[level.commandStart..<index], as: UTF8.self)
-    let keywords =
-      command.prefixMatch(of: /(?:\s*(?:if|elif|while|until|then|else|do|\{|!)\s)*/)?.output ?? command.prefix(0)
-    var start = level.commandStart + keywords.utf8.count
-    var openers = keywords  // The part of the command that may open blocks.
-    if let loop = command[keywords.endIndex...].prefixMatch(of: /\s*for\s/) {
-      openers = command[..<loop.range.upperBound]
+  private mutating func skip(_ token: SystemToken) {
+    if level.opening == "case", level.skipsUpTo == ")", token.bareWord == "esac" { return close(token, matches: true) }
+    if level.skipsUpTo == "]]" { extendStage(over: token) }
+    if token.isBare, token.text == level.skipsUpTo { level.skipsUpTo = nil }
+  }
+
+  /// Returns false for any other word.
+  private mutating func readKeyword(_ token: SystemToken) -> Bool {
+    guard let word = token.bareWord else { return false }
+    switch word {
+    case "if", "while", "until", "for", "case", "{":
+      open(token)
+      level.isTested = ["if", "while", "until"].contains(word)
+      level.skipsUpTo = ["for": "do", "case": ")"][word]
+    case "then", "else", "do", "elif":
+      endList()
+      level.isTested = word == "elif"
+    case "fi", "done", "esac", "}": close(token, matches: Self.closings[level.opening] == word)
+    case "!": level.isNegated = true
+    default:
+      if word == "[[" { level.skipsUpTo = "]]" }
+      if Self.unsupportedKeywords.contains(word) { isReliable = false }
+      return false
     }
-    for opening in openers.matches(of: /(?:^|\s)(?:if|while|until|for|\{)(?=\s)/) {
-      level.blockStarts.append(level.commandStart + command.utf8[..<opening.range.lowerBound].count)
+    return true
+  }
+
+  private mutating func readSeparator(at index: Int) {
+    let token = tokens[index]
+    let next = tokens.dropFirst(index + 1).first
+    let sign = token.text
+    switch sign {
+    case "(" where !level.command.words.isEmpty:  // `NAME()` defines a function, whose body follows.
+      guard next?.text == ")" else { return isReliable = false }
+      level.command.words = []
+      level.stage = nil
+      level.skipsUpTo = ")"
+      return
+    case "(":
+      if next?.text == "(", next?.range.lowerBound == token.range.upperBound { isReliable = false }  // Bash's `((`.
+      return open(token)
+    case ")": return close(token, matches: level.opening == "(")
+    case "|", "|&":
+      if outerLevels.isEmpty { lastPipe = token.range.lowerBound }
+      if sign == "|&" || level.stage == nil || next == nil { isReliable = false }
+      endStage()
+    case "&&": endPipeline()
+    case "||":
+      endPipeline()
+      // `|| exit` asks for the failure to count.
+      if next?.bareWord != "exit" { updateList { $0.isHandled = true } }
+    default:
+      if outerLevels.isEmpty, exchange(&isInFirstList, with: false) { isBackground = sign == "&" && next == nil }
+      endList(inBackground: sign == "&")
+      if sign == ";;" { level.skipsUpTo = ")" }
     }
-    // After `done`, `fi` or `}`, the piped command is the whole block that ends here.
-    if command.contains(/^\s*(done|fi|\})(\s|$)/) { start = level.blockStarts.popLast() ?? index }
-    if !keywords.isEmpty { level.isTested = keywords.contains(/if|while|until|!/) }
-    let separator = bytes[index]
-    let isDoubled = bytes[index + 1] == separator || (index > 0 && bytes[index - 1] == separator)
-    if separator == UInt8(ascii: "|"), isDoubled {
-      // `||` handles the failure of everything before it in the list.
-      pipedCommands.removeAll { [start = level.listStart] in $0.range.lowerBound >= start }
-    } else if separator == UInt8(ascii: "|") {
-      readerStarts.insert(index + 1)
-      if !level.isTested, start < index { pipedCommands.append((start..<index, command.contains(/2>\s*\/dev\/null/))) }
-    } else if !isDoubled {  // A single `;` or `&` ends the list, and with it the effect of `!`.
-      level.listStart = index + 1
-      if keywords.contains("!") { level.isTested = false }
-    }
-    level.commandStart = index + 1
+    level.command.separator = sign
+  }
+
+  private mutating func open(_ token: SystemToken) {
+    extendStage(over: token)
+    var command = SystemCommand(separator: level.command.separator, isSubstituted: level.command.isSubstituted)
+    command.isInSubshell = level.command.isInSubshell || token.kind != .word
+    outerLevels.append(level)
+    level = Level(opening: token.text, command: command, listStart: pipelines.count)
+  }
+
+  private mutating func close(_ token: SystemToken, matches: Bool) {
+    guard matches, !outerLevels.isEmpty else { return isReliable = false }
+    endList()
+    level = outerLevels.removeLast()
+    extendStage(over: token)
+  }
+
+  private mutating func extendStage(over token: SystemToken) {
+    var stage = level.stage ?? Stage(range: token.range, commands: commands.count..<commands.count)
+    stage.range = min(stage.range.lowerBound, token.range.lowerBound)..<token.range.upperBound
+    level.stage = stage
+  }
+
+  private mutating func endStage() {
+    if !level.command.words.isEmpty || !level.command.redirections.isEmpty { commands.append(level.command) }
+    level.command.words = []
+    level.command.redirections = []
+    guard var stage = level.stage.take() else { return }
+    stage.commands = stage.commands.lowerBound..<commands.count
+    level.earlierStages.append(stage)
+  }
+
+  private mutating func endPipeline() {
+    if level.stage == nil, !level.earlierStages.isEmpty { isReliable = false }
+    endStage()
+    let stages = exchange(&level.earlierStages, with: [])
+    let isNegated = exchange(&level.isNegated, with: false)
+    guard stages.count > 1 else { return }
+    pipelines.append(Pipeline(stages: stages, isHandled: isNegated))
+    for index in stages[0].commands.lowerBound..<commands.count { commands[index].isInSubshell = true }
+  }
+
+  private mutating func endList(inBackground: Bool = false) {
+    endPipeline()
+    if level.isTested { updateList { $0.isHandled = true } }
+    if inBackground { updateList { $0.isInBackground = true } }
+    level.listStart = pipelines.count
+  }
+
+  /// Changes the pipelines of the current list, including those in its blocks.
+  private mutating func updateList(_ change: (inout Pipeline) -> Void) {
+    for index in level.listStart..<pipelines.count { change(&pipelines[index]) }
   }
 }

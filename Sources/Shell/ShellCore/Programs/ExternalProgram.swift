@@ -1,25 +1,57 @@
-/// The command line of an external program, with heuristics that tell which cluster the program uses.
+import ShellLanguage
+
+/// The command line of an external program, with the calls of etch and etcdctl in it.
 package struct ExternalProgram {
-  let text: String
+  struct ClientCall {
+    let program: ProgramName
+    let arguments: ArraySlice<SystemToken>
+    /// True after `sudo`, which removes the environment's ETCDCTL_ variables.
+    let losesEnvironment: Bool
+  }
+
+  /// The programs whose arguments are only text, or a command for another machine or container.
+  private static let opaquePrograms: Set = [
+    "echo", "printf", "grep", "man", "git", "logger", "ssh", "docker", "podman", "nerdctl", "crictl", "kubectl", "oc",
+  ]
+  /// The programs that read each argument as a line for the shell, as others do with the argument after `-c`.
+  private static let evaluators: Set = ["eval", "watch", "parallel"]
+  private static let depthLimit = 8
+
+  let line: SystemLine
   /// True if the program reads the command's output through a pipe or redirection.
   let readsOutput: Bool
 
-  /// True if the command line runs etch or etcdctl, also through `xargs`, `sh -c` or `$(…)`.
-  package var runsEtcdClient: Bool { !clientCalls.isEmpty }
+  /// All commands, including those within `$(…)` and `sh -c '…'`.
+  var commands: [SystemCommand] { Self.commands(in: line, depth: 0) }
 
-  /// True if the command line selects a cluster with a variable, or with a flag on every call of etch or etcdctl.
-  var selectsCluster: Bool {
-    if text.contains(/ETCDCTL_(ENDPOINTS|CONTEXT)=/) { return true }
-    let flag = /--(endpoints|context|local|ssh|data-dir|from-snapshot|replay|nodes)\b/
-    return text.contains(flag) && clientCalls.allSatisfy { $0.contains(flag) }
+  private static func commands(in line: SystemLine, depth: Int) -> [SystemCommand] {
+    line.outline.commands.flatMap { command -> [SystemCommand] in
+      guard depth < depthLimit, let call = command.nestedCalls.last, let program = call.first?.programName,
+        !opaquePrograms.contains(program)
+      else { return [command] }
+      let scripts = zip(call, call.dropFirst()).filter { previous, word in
+        let followsFlag = previous.text.hasPrefix("-") && !previous.text.hasPrefix("--") && previous.text.hasSuffix("c")
+        return !word.isBare && (followsFlag || evaluators.contains(program))
+      }
+      return [command] + scripts.flatMap { commands(in: SystemLine($1.text), depth: depth + 1) }
+    }
   }
 
-  private var clientCalls: [Substring] {
-    // Match the name as the program, or before a subcommand or flag, but not in `grep etch` or `cp etch /usr/bin`.
-    let asProgram = /^\s*(xargs(\s+-\S+)*\s+)?(\S*\/)?(etch|etcdctl)(\s|$)/
-    let withArguments = /[\s'"\/](etch|etcdctl)\s+(--?)?[a-z]/
-    return text.split(whereSeparator: "|;&(`\n".contains).filter { call in
-      call.contains("etc") && (call.contains(asProgram) || call.contains(withArguments))
+  func clientCalls(_ table: CommandTable) -> [ClientCall] {
+    commands.compactMap { command in
+      let calls = command.nestedCalls
+      guard let call = calls.last, !Self.opaquePrograms.contains(call[call.startIndex].programName) else { return nil }
+      // After another program, as in `find -exec` or `flock`, require a command or a flag, unlike in `cp etch /bin`.
+      let start = call.indices.first { index in
+        guard ["etch", "etcdctl"].contains(call[index].programName) else { return false }
+        let next = call[(index + 1)...].first?.text ?? ""
+        return index == call.startIndex || next.hasPrefix("--") || table.beginsCommand(next)
+      }
+      guard let start else { return nil }
+      let losesEnvironment = calls.contains { $0.first?.programName == "sudo" && !$0.contains { $0.text == "-E" } }
+      return ClientCall(
+        program: ProgramName(path: call[start].text), arguments: call[(start + 1)...],
+        losesEnvironment: losesEnvironment)
     }
   }
 }
@@ -29,17 +61,21 @@ extension CommandTable.Parsed {
   package var externalPrograms: [ExternalProgram] {
     var programs: [ExternalProgram] = []
     if let start = startOfProgram {
-      let text = words.dropFirst(start).map(\.text).joined(separator: " ")
-      programs.append(ExternalProgram(text: text, readsOutput: false))
+      let arguments = words.dropFirst(start).map { word in
+        command.runsSystemLine ? word.text : "'" + word.text.replacing("'", with: #"'\''"#) + "'"
+      }
+      programs.append(ExternalProgram(line: SystemLine(arguments.joined(separator: " ")), readsOutput: false))
     }
     if let line = redirection?.output?.line, line.runsPrograms {
-      programs.append(ExternalProgram(text: line.text, readsOutput: true))
+      programs.append(ExternalProgram(line: line, readsOutput: true))
     }
     return programs
   }
 
   /// The line that the system shell runs for `!`, a pipe or a redirection; nil if there is none.
-  var systemText: String? { command.runsSystemLine ? words.first?.text : redirection?.systemText }
+  var systemLine: SystemLine? {
+    command.runsSystemLine ? words.first.map { SystemLine($0.text) } : redirection?.output?.line
+  }
 
   /// The position of a program's name among the words; nil if the command runs no program.
   var startOfProgram: Int? {

@@ -55,48 +55,6 @@ extension Session {
     try variables.forPrograms(in: line.text) + endpointVariables
   }
 
-  /// Warns if an etch or etcdctl that a program runs would not reach this session's cluster.
-  func warnIfAnotherClusterIsUsed(by external: ExternalProgram) throws(ShellError) {
-    guard program == .etch, !node.isDefaultForPrograms, let cause = otherCluster(usedBy: external),
-      !external.selectsCluster
-    else { return }
-    let remedy =
-      node.isEmbedded
-      ? "to connect a program to the embedded node, start it with `etch -- PROGRAM`"
-      : "pass this session's connection flags to the program"
-    let message = "external programs may connect to a different cluster"
-    if external.readsOutput, external.runsEtcdClient {
-      // The piped client would take keys from this cluster and act on another, so the prompt refuses the line.
-      try warn(Warning(message, cause: cause, remedy: remedy, refusal: .typed))
-    } else if external.runsEtcdClient {
-      try warn(Warning(message, cause: cause, remedy: remedy))
-    } else {
-      // Only print a note, because most programs don't use etcd.
-      try notePossibleMistake(
-        Warning(message, cause: cause, remedy: remedy, repetition: external.readsOutput ? .once : .always))
-    }
-  }
-
-  /// Describes the cluster that a program uses by default; nil if that is this session's, or if there is none.
-  private func otherCluster(usedBy external: ExternalProgram) -> String? {
-    func value(of flag: Flag) -> String? {
-      let own = variables.values[flag.variable].map { String(decoding: $0, as: UTF8.self) }
-      return (own ?? environmentVariable(flag.variable)).flatMap { $0.isEmpty ? nil : $0 }
-    }
-    if let text = value(of: GlobalFlags.endpoints.flag) {
-      return isReached(at: Connection.endpoints(in: text)) ? nil : "they inherit ETCDCTL_ENDPOINTS=\(text)"
-    }
-    if let name = value(of: GlobalFlags.context.flag) {
-      let isCurrentContext = !node.isEmbedded && name == connection.context
-      return isCurrentContext ? nil : "they inherit ETCDCTL_CONTEXT=\(name)"
-    }
-    if let domain = value(of: GlobalFlags.discoveryDomain.flag) {
-      return node.isEmbedded ? "they inherit ETCDCTL_DISCOVERY_SRV=\(domain)" : nil
-    }
-    guard external.runsEtcdClient, !isReached(at: Connection.defaultEndpoints) else { return nil }
-    return "without --endpoints, etch and etcdctl connect to \(Connection.defaultEndpoints[0])"
-  }
-
   /// True if one of `endpoints` belongs to this session's cluster. Over SSH, addresses local to the host don't count.
   func isReached(at endpoints: [String]) -> Bool {
     func address(_ endpoint: String) -> String {

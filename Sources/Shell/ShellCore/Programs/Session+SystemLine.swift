@@ -26,12 +26,12 @@ extension Session {
     _ line: SystemLine, _ arguments: [String] = [], printingOn output: Console? = nil
   ) async throws(ShellError) -> Int32 {
     // Each line gets a new shell, so in a script etch itself must track `PROGRAM &` for a later `wait`.
-    if conventions.stopsOnJobFailure, output == nil, line.isWait || line.isBackground {
+    if conventions.stopsOnJobFailure, output == nil, line.isWait || line.outline.isBackground {
       if line.isWait { try await jobs.backgroundPrograms.wait() } else { try startInBackground(line) }
       return ExitStatus.success
     }
     let variables = try programVariables(for: line)
-    let check = line.makePipelineCheck(under: settings)
+    let check = PipelineCheck(line, isStored: output?.result != nil)
     defer { check?.removeFiles() }
     console.lendTerminal()
     defer { console.takeTerminalBack() }
@@ -44,13 +44,13 @@ extension Session {
 
   private func startInBackground(_ line: SystemLine) throws(ShellError) {
     let variables = try programVariables(for: line)
-    let check = line.makePipelineCheck(under: settings)
+    let check = PipelineCheck(line, isStored: false, isJob: true)
     // The wrapping shell waits for the program in order to report its status. It ignores Ctrl-C, because etch stops it,
     // and closes its own output, so that only the program can keep etch's output open.
     let text = "trap '' INT; \(check?.text ?? line.text)\nexec >/dev/null 2>&1; wait $!"
     let child = try ChildProcess.start(["sh", "-c", text], adding: variables, for: programOwner, input: .nothing)
     // Messages show only the program's name, because the arguments may contain a password.
-    let name = line.text.firstMatch(of: /(?:^|[\s(])([\w.\/-]+)(?=[\s);&])/)?.1 ?? "sh"
+    let name = line.commands.compactMap(\.call.first).first?.text ?? "sh"
     let place = script[\.place].map { " (\($0.name):\($0.line))" } ?? ""
     jobs.backgroundPrograms.add(
       .init(process: child, name: name + place, check: check, isStrict: settings.isStrict, warn: warnAfterwards))

@@ -30,7 +30,8 @@ package indirect enum LineKind: Sendable {
     // A command with `.literal` syntax, such as `echo`, treats `|` as text, so its whole line is searched.
     let supportsPipeline = table.beginsCommand(name) && table[name]?.syntax != .literal
     let searchedWords = supportsPipeline ? statement.commandWords : statement.words
-    if Self.callsClient(BashText(searchedWords[...]).unquoted, table) { self = .compound }
+    let commands = SystemLineOutline(searchedWords[...].typedText).commands
+    if commands.contains(where: { !$0.isSubstituted && Self.callsClient($0, table) }) { self = .compound }
   }
 
   package var pasted: PastedCommand? { if case .client(let pasted) = self { pasted } else { nil } }
@@ -38,8 +39,6 @@ package indirect enum LineKind: Sendable {
   package var isForEtcdctl: Bool { pasted?.isForEtcdctl == true }
 
   private static let clientNames = ProgramName.allCases.map { Array($0.rawValue.utf8) }
-  /// The keywords of a system shell that can stand before a command.
-  private static let leadingWords: Set = ["if", "elif", "then", "else", "while", "until", "do", "{", "time", "exec"]
 
   /// True for `etcdctl`, `./etch` and `$(etcdctl`, but not for `fetch`.
   static func isClientName(_ bytes: ArraySlice<UInt8>) -> Bool {
@@ -48,26 +47,17 @@ package indirect enum LineKind: Sendable {
     }
   }
 
-  /// Splits the text at `(`, and keeps the pieces that begin a command, unlike the one in `echo Done (see etch get)`.
-  private static func commands(in text: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
-    let pieces = text.split(separator: UInt8(ascii: "("), omittingEmptySubsequences: false)
-    return zip([[]] + pieces, pieces).compactMap { before, piece in
-      let words = before.split(whereSeparator: RequestLine.isBlank).map { String(decoding: $0, as: UTF8.self) }
-      let beginsCommand = "$<>".utf8.contains(before.last ?? 0) || words.allSatisfy(leadingWords.contains)
-      return beginsCommand ? piece : nil
-    }
-  }
-
   /// True if one of the commands in a system shell's line runs etch, etcdctl or etcdutl.
   package static func callsClient(_ text: [UInt8], _ table: CommandTable) -> Bool {
-    text.split(whereSeparator: ";&|`".utf8.contains).flatMap(commands).contains { command in
-      let texts = command.split(whereSeparator: RequestLine.isBlank)
-      guard texts.dropLast().contains(where: isClientName) else { return false }
-      let words = texts.map { Word(Array($0)) }.drop { leadingWords.contains($0.text) }
-      guard let pasted = PastedCommand(Statement(words: Array(words)), table, Settings()) else { return false }
-      // Require a known command after `etch`, because `echo done; etch has finished` is only text.
-      return pasted.isForEtcdctl || pasted.statement.words.contains { table.beginsCommand($0.text) }
-    }
+    SystemLineOutline(text).commands.contains { callsClient($0, table) }
+  }
+
+  private static func callsClient(_ command: SystemCommand, _ table: CommandTable) -> Bool {
+    guard command.words.dropLast().contains(where: { isClientName($0.bytes[...]) }) else { return false }
+    let words = command.words.drop { $0.text == "time" || $0.text == "exec" }.map { Word($0.bytes) }
+    guard let pasted = PastedCommand(Statement(words: words), table, Settings()) else { return false }
+    // Require a known command after `etch`, because `echo done; etch has finished` is only text.
+    return pasted.isForEtcdctl || pasted.statement.words.contains { table.beginsCommand($0.text) }
   }
 }
 

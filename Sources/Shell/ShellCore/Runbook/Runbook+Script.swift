@@ -87,13 +87,13 @@ extension Runbook {
     guard hasClientLines || script?.looksLikeShellScript == true else { return nil }
     // The error's own remedy leads to a command for keys, but the line may be about local files.
     let systemRemedy = "to run the system's `\(name)`, put ! before it"
-    let isProgram = session.variables.findsProgram(name) && !PastedTail.shellBuiltins.contains(name[...])
+    let isProgram = session.variables.findsProgram(name) && !SystemLine.stateBuiltins.contains(name)
     if Self.conflictingCommands.contains(name) {
       error.cause = error.cause ?? "this is etch's own `\(name)`, and not the system's"
       return isProgram ? error.advising("\(systemRemedy); for etch's, see `help \(name)`") : error
     }
     if session.table.beginsCommand(name) { return nil }
-    let isPlainWord = name.allSatisfy(\.isLetter) && !PastedTail.shellBuiltins.contains(name[...])
+    let isPlainWord = name.allSatisfy(\.isLetter) && !SystemLine.stateBuiltins.contains(name)
     if isPlainWord, !ChildProcess.isInstalled(name) { return nil }  // Probably a mistyped etch command.
     error.cause = error.cause ?? "etch does not support a system shell's other commands and assignments"
     if CommandSpelling.first(matching: words) != nil { return isProgram ? error.advising(systemRemedy) : error }

@@ -104,7 +104,9 @@ package struct Runbook: Sendable {
 
   /// Throws if the pasted line also pipes to or runs another etcdctl or etch, which might use a different cluster.
   package func refuseSecondClient(in layers: [CommandTable.Parsed]) throws(ShellError) {
-    guard layers.flatMap(\.externalPrograms).contains(where: \.runsEtcdClient) else { return }
+    guard layers.flatMap(\.externalPrograms).contains(where: { !$0.clientCalls(session.table).isEmpty }) else {
+      return
+    }
     throw ShellError(
       "the line was not run, because it runs etcdctl or etch more than once",
       cause: "only the first would use \(session.node.name); the others may connect to a different cluster",

@@ -30,9 +30,9 @@ package struct SkippedSteps: Sendable {
 
   /// The name of a file that `line` mentions and that a skipped step would have written.
   func file(namedIn line: SystemLine) -> String? {
-    paths.compactMap { $0.split(separator: "/").last.map(String.init) }.sorted().first { name in
-      line.text.split { " \t'\"/<=;|()".contains($0) }.contains(name[...])
-    }
+    // A word may be a script, as after `sh -c`, or a flag with a value.
+    let words = line.outline.tokens.flatMap { $0.text.split(whereSeparator: " \t'\"/<=;|()".contains) }
+    return paths.compactMap { $0.split(separator: "/").last }.sorted().first(where: words.contains).map(String.init)
   }
 }
 

@@ -105,7 +105,7 @@ extension Invocation {
   /// Runs the command inside a wrapper, and collects the sources of its output.
   package func runInner(on output: Console, tracedBy trace: ValueTrace) async throws {
     for parsed in inner?.layers ?? [] {
-      var variables = parsed.systemText.map(session.variables.tracedValues) ?? []
+      var variables = parsed.systemLine.map { session.variables.tracedValues(namedIn: $0.text) } ?? []
       let printsArguments = parsed.command.syntax == .literal || parsed.command.syntax == .quotation
       if printsArguments || parsed.effects.contains(.runsPrograms) {
         variables += parsed.words.flatMap(\.tracedValues)

@@ -41,7 +41,7 @@ package struct Guards {
     }
     if effects.usesFiles { try checkFiles(of: parsed) }
     if effects.contains(.runsPrograms) || parsed.redirection != nil {
-      for program in parsed.externalPrograms { try session.warnIfAnotherClusterIsUsed(by: program) }
+      for program in parsed.externalPrograms { try session.checkCluster(of: program) }
     }
     try checkKeys(of: parsed, mayWrite: effects.writes || parsed.flags[DryRun.flag])
     // If `at` has selected a past revision, tell the user about a command that uses the node but ignores that revision.

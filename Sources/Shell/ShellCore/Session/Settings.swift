@@ -60,9 +60,6 @@ package struct Settings: Sendable {
 
   package var treatsWarningsAsErrors: Bool { warningsAsErrors != .off }
 
-  /// True if a pipeline fails when any of its programs does.
-  var checksPipelines: Bool { isStrict || treatsWarningsAsErrors }
-
   /// Replaces an alias at the beginning of the words by its command.
   ///
   ///     alias ll lease list -l        ll -w json  ->  lease list -l -w json

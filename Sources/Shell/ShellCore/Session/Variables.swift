@@ -139,7 +139,7 @@ package struct Variables: Sendable {
   /// True if the system shell knows the name of one of etch's commands too.
   package func findsProgramOrBuiltin(_ name: String) -> Bool {
     let others = ["!", "echo", "exit", "fg", "help", "history", "jobs", "pwd", "time"]
-    return PastedTail.shellBuiltins.contains(name[...]) || others.contains(name) || findsProgram(name)
+    return SystemLine.stateBuiltins.contains(name) || others.contains(name) || findsProgram(name)
   }
 
   /// True if the line has `$NAME`, `${NAME…}` or `${#NAME}`.

@@ -164,8 +164,8 @@ struct PromptInterpreter: Sendable {
     // etch itself runs the `put` in `SOURCE | put KEY`, so that only the programs of SOURCE remain to be checked.
     let layers =
       try session.lineStoringPipeline(session.line(command.statement))?.command.get().layers ?? command.layers
-    for text in layers.compactMap({ $0.redirection?.systemText }) {
-      if let misplaced = MisplacedCommand(in: text, session.table, session.settings) { throw misplaced.error }
+    for line in layers.compactMap({ $0.redirection?.systemLine }) {
+      if let misplaced = MisplacedCommand(in: line, session.table, session.settings) { throw misplaced.error }
     }
   }
 

@@ -41,8 +41,8 @@ extension Session {
 
   /// The etch commands that the line passes to the system shell. The prompt refuses such a line.
   private func misplacedCommands(in line: Line) -> [MisplacedCommand] {
-    let texts = (try? line.command.get())?.layers.compactMap { $0.redirection?.systemText } ?? []
-    return texts.compactMap { MisplacedCommand(in: $0, table, settings) }
+    let lines = (try? line.command.get())?.layers.compactMap { $0.redirection?.systemLine } ?? []
+    return lines.compactMap { MisplacedCommand(in: $0, table, settings) }
   }
 
   /// True if the line reads an unquoted key that looks like `DIR/` or `KEY@REVISION`.

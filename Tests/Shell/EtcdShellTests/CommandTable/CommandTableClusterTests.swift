@@ -61,7 +61,9 @@ struct CommandTableClusterTests {
   @Test(arguments: [
     "grep etch", "grep -c 'etcdctl'", "tee /tmp/etch/out", "cat > etch.out", "fetch keys", "sed s/etch/x/",
   ])
-  func mentionIsNoClient(text: String) { #expect(!ExternalProgram(text: text, readsOutput: true).runsEtcdClient) }
+  func mentionIsNoClient(text: String) {
+    #expect(ExternalProgram(line: SystemLine(text), readsOutput: true).clientCalls(.standard).isEmpty)
+  }
 
   @Test("The credentials in one host's configuration are not sent to the next host")
   func configuredCredentials() async throws {

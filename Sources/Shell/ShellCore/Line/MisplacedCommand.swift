@@ -1,40 +1,33 @@
-import ShellCore
 import ShellLanguage
 
 /// An etch command in the part of a line that the system shell runs. In `get k > f && rm k`, `rm` would delete a file.
-struct MisplacedCommand {
-  let name: String
-  private let separator: Substring
+package struct MisplacedCommand {
+  package let name: String
+  private let separator: String
 
   /// These mean the same in etch and in the system shell.
   private static let equivalents: Set = ["echo", "sleep", "clear"]
   /// After a pipe, these can only mean the system's programs.
   private static let filters: Set = ["grep", "diff", "tree"]
-  /// The words that can come before a program's name, besides flags and numbers.
-  private static let leadingWords: Set<Substring> = [
-    "if", "while", "until", "do", "then", "else", "!", "time", "sudo", "xargs",
-  ]
 
-  /// - Parameter systemText: the system shell line that receives a command's output.
-  init?(in systemText: String, _ table: CommandTable, _ settings: Settings) {
-    // Blank out quoted text, escapes and comments, so that only real separators remain.
-    let unquoted = systemText.replacing(/'[^']*'|"(?:\\.|[^"\\])*"|\\.|\s#.*/, with: " _")
-    let pipeline = "|" + unquoted  // The first program reads a pipe from etch.
-    for match in pipeline.matches(of: /(?<separator>[|;&]+)(?<command>[^|;&]*)/) {
-      let words = match.command.split { $0.isWhitespace || "(){}".contains($0) }
-      let program = words.first { !Self.leadingWords.contains($0) && !$0.hasPrefix("-") && Int($0) == nil }
-      guard let name = program.map(String.init), !Self.equivalents.contains(name) else { continue }
-      let readsPipe = match.separator == "|"
-      if readsPipe, Self.filters.contains(name) { continue }
-      guard table.beginsCommand(name) || (!readsPipe && settings.aliases[name] != nil) else { continue }
+  /// - Parameter line: receives a command's output.
+  package init?(in line: SystemLine, _ table: CommandTable, _ settings: Settings) {
+    for command in line.commands {
+      let programs = command.nestedCalls.compactMap(\.first)
+      guard let name = programs.last?.bareWord, !Self.equivalents.contains(name),
+        !programs.contains(where: { ["env", "command"].contains($0.programName) })
+      else { continue }
+      let separator = command.separator.isEmpty ? "|" : command.separator  // The first program reads etch's pipe.
+      if separator == "|", Self.filters.contains(name) { continue }
+      guard table.beginsCommand(name) || (separator != "|" && settings.aliases[name] != nil) else { continue }
       self.name = name
-      separator = match.separator
+      self.separator = separator
       return
     }
     return nil
   }
 
-  var error: ShellError {
+  package var error: ShellError {
     ShellError(
       "the line was not run, because etch's `\(name)` cannot follow a pipe or redirection",
       cause: "everything after | or > goes to the system shell", remedy: remedy)
