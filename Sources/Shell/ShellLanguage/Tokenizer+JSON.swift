@@ -5,8 +5,9 @@ extension Tokenizer {
   /// Accepts the buffered text as JSON. It becomes the current word, as if it had been quoted.
   mutating func takeJSON() {
     countLines(of: possibleJSON)
+    possibleJSON.replaceWindowsLineEnds()
     current = possibleJSON
-    template = Word.Template(json: possibleJSON).map { ($0, possibleJSON.count) }
+    template = Word.Template(json: possibleJSON)
     verbatim = possibleJSON
     possibleJSON = []
     countBeforeQuote = 0  // No unquoted bytes precede it.

@@ -67,6 +67,7 @@ extension Tokenizer {
     let hasEscapes = if case .single = mode { false } else { true }
     let closingQuote = isDoubleQuoted ? UInt8(ascii: "\"") : UInt8(ascii: "'")
     let start = position
+    let firstLine = line
     while position < input.count {
       let byte = input[position]
       let beginsEscape = hasEscapes && byte == UInt8(ascii: "\\")
@@ -75,7 +76,14 @@ extension Tokenizer {
       if byte == UInt8(ascii: "\n") { startLine(position, &lineStart) }
     }
     let text = UnsafeBufferPointer(rebasing: input[start..<position])
-    current.append(contentsOf: text)
+    if line == firstLine {
+      current.append(contentsOf: text)
+    } else {
+      var lines = (isAfterQuotedReturn ? [current.removeLast()] : []) + text
+      lines.replaceWindowsLineEnds()
+      current += lines
+    }
+    isAfterQuotedReturn = position == input.count && text.last == UInt8(ascii: "\r")
     if isDoubleQuoted, text.contains(UInt8(ascii: "$")) { variables.recordDollar() }
     // Stop at the end of the input or at a NUL byte. The caller then waits for more input, or refuses the byte.
     guard position < input.count, input[position] != 0 else { return }
@@ -140,5 +148,12 @@ extension Tokenizer {
   private static func bytes(of value: UInt32, isScalar: Bool) -> [UInt8]? {
     if isScalar { return Unicode.Scalar(value).map { Array(String($0).utf8) } }
     return UInt8(exactly: value).map { [$0] }
+  }
+}
+
+extension [UInt8] {
+  /// Replaces CRLF by LF, so that a script stores the same values wherever it was saved.
+  mutating func replaceWindowsLineEnds() {
+    if contains(UInt8(ascii: "\r")) { replace("\r\n".utf8, with: "\n".utf8) }
   }
 }

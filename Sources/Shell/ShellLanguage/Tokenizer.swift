@@ -71,8 +71,10 @@ public struct Tokenizer {
   var possibleJSON: [UInt8] = []
   /// True while `possibleJSON`, which wasn't JSON after all, is tokenized again as ordinary words.
   var isRereading = false
-  /// The kind and length of the JSON that begins the current word, if that JSON contains a `$`.
-  var template: (kind: Word.Template, count: Int)?
+  /// The kind of JSON that begins the current word, if that JSON contains a `$`.
+  var template: Word.Template?
+  /// True if the last piece of input ended inside quotes, with a carriage return that may be half of a line end.
+  var isAfterQuotedReturn = false
   private var tail: Statement.Tail?  // The part of the statement from its first pipe or redirection on.
   /// True if the tail begins in text that is being read a second time.
   var tailBeganInReread = false
@@ -90,13 +92,17 @@ public struct Tokenizer {
 
   var hereDocuments: [(index: Int, delimiter: [UInt8], stripsTabs: Bool)] = []
   var hereLine: [UInt8] = []
+  /// A `<<` or `<<-` whose delimiter is the next word.
+  var hereDocumentOperator: Word?
   /// The number of a line that has the here-document's delimiter with extra whitespace, for the error message.
   var paddedDelimiterLine: Int?
+  /// Set if a line has a space after the delimiter, which nobody can see. It is thrown when the statement has ended.
+  var delimiterError: ShellError?
 
   /// The number of the next byte's line, and how many of that line's bytes were in earlier pieces of input.
   public internal(set) var line: Int
   var consumedOfLine = 0
-  private let isTyped: Bool
+  let isTyped: Bool
   public var rule: SystemLineRule
   /// If nil, a statement ends with its line even after an operator.
   public var continuation: Continuation?
@@ -110,7 +116,7 @@ public struct Tokenizer {
   /// The most words in a statement. This bounds memory, since even a short word takes about 80 bytes.
   static let wordLimit = 500_000
   /// True after a statement whose end is unknown, such as one that was too long. The rest of the input may be its data.
-  public private(set) var hasFatalError = false
+  public internal(set) var hasFatalError = false
 
   /// - Parameter isTyped: true at a prompt, where the line after an open bracket always continues the value. In a
   ///   script, that line may be the next command.
@@ -355,7 +361,7 @@ public struct Tokenizer {
         position = end
         if end < input.count { mode = .gap }
       case .hereDocument:
-        if let ended = readHereDocument(input, &position, &lineStart) { return ended }
+        if let ended = try readHereDocument(input, &position, &lineStart) { return ended }
       case .systemLine(mustBeAttached: true) where current.isEmpty && RequestLine.isBlank(byte):
         // A space follows the `!`, so read it as a word. `continuesSpacedSystemLine` may reverse that later.
         spacedSystemLineIndex = words.count
@@ -404,7 +410,8 @@ public struct Tokenizer {
       throw .badArguments(
         "unexpected end of input after a backslash", at: Word([], line: quoteStart.line, column: quoteStart.column))
     case .hereDocument:
-      processHereDocumentLine(line)
+      processHereDocumentLine(line, isLast: true)
+      if let delimiterError { throw delimiterError }
       if hereDocuments.isEmpty { return takeStatement() }
     case .systemLine: return takeSystemLine()
     case .bare: try endWord()
@@ -417,6 +424,7 @@ public struct Tokenizer {
       try endWord()
     case .gap, .comment, .skip, .json: break
     }
+    if let hereDocumentOperator { throw refuseHereDocument(startingWith: hereDocumentOperator) }
     if let document = hereDocuments.first {
       throw .badArguments(
         "the here-document is never closed",
@@ -482,7 +490,7 @@ public struct Tokenizer {
   /// What a `!` would mean at the start of the next word.
   private var exclamationMarkMeaning: SystemLineRule.Meaning {
     if words.isEmpty { return .systemLine }
-    guard tail == nil, hereDocuments.isEmpty else { return .text }
+    guard tail == nil, hereDocuments.isEmpty, hereDocumentOperator == nil else { return .text }
     return rule.meaning(words)
   }
 
@@ -519,32 +527,14 @@ public struct Tokenizer {
     }
     if !variables.found.isEmpty { word.variableParts = variables.found }
     variables = VariableParts()
-    // Variables in JSON count only if the JSON is the whole word.
-    if let template = template.take(), template.count == current.count { word.template = template.kind }
+    word.template = template.take()
     current = []
     if losesCharacters { word.markLostCharacters() }
     losesCharacters = false
     defer { countBeforeQuote = nil }
-    // An unquoted `<<` or `<<-` starts a here-document. Its word is filled when the following lines are read.
-    let less = UInt8(ascii: "<")
-    let unquotedCount = countBeforeQuote ?? Int.max
-    if word.bytes.count >= 2, word.bytes[0] == less, word.bytes[1] == less, unquotedCount >= 2 {
-      let stripsTabs = word.bytes.count > 2 && word.bytes[2] == UInt8(ascii: "-") && unquotedCount >= 3
-      let delimiter = Array(word.bytes.dropFirst(stripsTabs ? 3 : 2))
-      if delimiter.isEmpty || delimiter[0] == less || delimiter.contains(UInt8(ascii: "\n")) {
-        abandon()
-        // After `<< EOF` with a space, stop reading a script, so that the lines of the value don't run as commands.
-        if delimiter.isEmpty, !isTyped { hasFatalError = true }
-        throw .badArguments(
-          "\(word.shown) is not a valid start of a here-document",
-          remedy: "write <<EOF, put the value on the following lines, and end with a line that contains only EOF",
-          at: word)
-      }
-      hereDocuments.append((words.count, delimiter, stripsTabs))
-      word.bytes = []
-      word.variableParts = []
-      word.template = word.origin == .bare ? .text : nil  // As in a shell, a quoted delimiter keeps every `$`.
-      word.origin = .hereDocument
+    if hereDocumentOperator != nil || word.bytes.first == UInt8(ascii: "<") {
+      try openHereDocument(at: &word)
+      if hereDocumentOperator != nil { return }
     }
     // The first unquoted `|`, `>`, `>>` or `<` after a word begins the tail. The tests of its bytes are a fast path.
     if tail == nil, word.origin == .bare, !words.isEmpty, word.bytes.count <= 2, let first = word.bytes.first,
@@ -568,6 +558,10 @@ public struct Tokenizer {
 
   private mutating func endLine(_ position: Int, _ lineStart: inout Int) throws(ShellError) -> Statement? {
     startLine(position, &lineStart)
+    if let hereDocumentOperator {
+      defer { mode = .gap }  // The line has ended, so nothing is left to skip.
+      throw refuseHereDocument(startingWith: hereDocumentOperator)
+    }
     if !hereDocuments.isEmpty {
       mode = .hereDocument
       return nil
@@ -659,7 +653,10 @@ public struct Tokenizer {
     template = nil
     hereDocuments = []
     hereLine = []
+    hereDocumentOperator = nil
     paddedDelimiterLine = nil
+    delimiterError = nil
+    isAfterQuotedReturn = false
     isAfterLineContinuation = false
     isAfterTrailingOperator = false
     hasGluedComment = false
