@@ -23,7 +23,6 @@ struct EmbeddedBoot {
       node.warnings = ports.warnings.map { Warning($0) }
       if let note = ports.note { node.warnings.append(Warning(note).asNote) }
       node.hasFileOfRealServer = ports.hasFileOfRealServer
-      node.hasFileWithClientURLs = ports.hasFileWithClientURLs
       node.seedDidRun = { ports.seedDidRun() }
       node.closePorts = { [close = node.closePorts] in
         await close()

@@ -55,7 +55,6 @@ public final class EmbeddedPorts: Sendable {
   public var note: String? { settings.note }  // Tells the user which settings of the config file were skipped.
   /// Whether the config file has settings that only `etch serve` can apply, such as a data directory or peers.
   public var hasFileOfRealServer: Bool { settings.describesRealServer }
-  public var hasFileWithClientURLs: Bool { !settings.listenURLs.isEmpty }
 
   /// Reports that the seed script has loaded the initial data. If a script is expected, `/health` and `/readyz` fail
   /// until this call.

@@ -4,17 +4,42 @@ public enum GoString {
   ///
   /// - Returns: the bytes that the literal stands for, and the position after its closing quote.
   public static func parse(_ bytes: [UInt8], from start: Int) throws(ShellError) -> (value: [UInt8], end: Int) {
+    let (word, end) = try word(in: bytes, from: start, takesVariables: false)
+    return (word.bytes, end)
+  }
+
+  /// Reads the literal as a word. With `takesVariables`, `$NAME` is a variable, and `\$` is a dollar sign.
+  public static func word(in bytes: [UInt8], from start: Int, takesVariables: Bool) throws(ShellError)
+    -> (word: Word, end: Int)
+  {
     var value: [UInt8] = []
+    var variables = VariableParts()
     var position = start + 1
     while position < bytes.count {
       let byte = bytes[position]
       position += 1
       switch byte {
-      case UInt8(ascii: "\""): return (value, position)
+      case UInt8(ascii: "\""):
+        var word = Word(value, column: start + 1, origin: .quoted)
+        variables.end(at: value.count)
+        if takesVariables, !variables.found.isEmpty {
+          word.variableParts = variables.found
+          word.template = .string
+        }
+        return (word, position)
       case UInt8(ascii: "\\"):
         guard position < bytes.count else { break }
-        try unescape(bytes, &position, into: &value)
-      default: value.append(byte)
+        variables.end(at: value.count)
+        if takesVariables, bytes[position] == UInt8(ascii: "$") {
+          value.append(bytes[position])
+          position += 1
+        } else {
+          try unescape(bytes, &position, into: &value)
+        }
+        variables.begin(at: value.count)
+      default:
+        if byte == UInt8(ascii: "$") { variables.recordDollar() }
+        value.append(byte)
       }
     }
     throw ShellError("a \" is never closed", at: Word([], column: start + 1))

@@ -2,8 +2,13 @@
 /// `"…"` has Go's escapes, `'…'` has none, and any other word ends at a space, unless it is JSON.
 public struct RequestLine {
   private let bytes: [UInt8]
+  private let takesVariables: Bool
 
-  public init(_ line: [UInt8]) { bytes = line }
+  /// - Parameter takesVariables: true to mark the words in which `$NAME` is a variable.
+  public init(_ line: [UInt8], takesVariables: Bool = false) {
+    bytes = line
+    self.takesVariables = takesVariables
+  }
 
   public func words() throws(ShellError) -> [Word] {
     var words: [Word] = []
@@ -14,8 +19,8 @@ public struct RequestLine {
       let column = position + 1
       switch bytes[position] {
       case UInt8(ascii: "\""):
-        let (value, end) = try GoString.parse(bytes, from: position)
-        words.append(Word(value, column: column, origin: .quoted))
+        let (word, end) = try GoString.word(in: bytes, from: position, takesVariables: takesVariables)
+        words.append(word)
         position = end
       case UInt8(ascii: "'"):
         guard let end = bytes[(position + 1)...].firstIndex(of: UInt8(ascii: "'")) else {
@@ -25,16 +30,17 @@ public struct RequestLine {
         position = end + 1
       case let byte where JSONExtent.begins(with: byte):
         guard let end = JSONExtent.end(in: bytes, from: position) else { fallthrough }
-        words.append(Word(Array(bytes[position..<end]), column: column, origin: .quoted))
+        var word = Word(Array(bytes[position..<end]), column: column, origin: .quoted)
+        if takesVariables { word.template = Word.Template(json: word.bytes) }
+        words.append(word)
         position = end
       default:
         let end = bytes[position...].firstIndex(where: Self.isBlank) ?? bytes.endIndex
-        words.append(Word(Array(bytes[position..<end]), column: column))
+        var word = Word(Array(bytes[position..<end]), column: column)
+        if takesVariables, word.bytes.contains(UInt8(ascii: "$")) { word.template = .text }
+        words.append(word)
         position = end
       }
-      let source = bytes[(column - 1)..<position]
-      let mayHaveVariables = source.first != UInt8(ascii: "'") && source.contains(UInt8(ascii: "$"))
-      if mayHaveVariables { words[words.count - 1].template = .text }  // Lets strict mode expand the variables.
     }
   }
 

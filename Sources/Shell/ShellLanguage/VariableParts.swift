@@ -23,9 +23,11 @@ struct VariableParts {
 }
 
 extension Word {
+  public typealias Reference = (name: String, place: Range<Int>)
+
   /// The name and the range of each `$NAME` and `${NAME}` in the word.
-  public var references: [(name: String, place: Range<Int>)] {
-    var found: [(name: String, place: Range<Int>)] = []
+  public var references: [Reference] {
+    var found: [Reference] = []
     for part in variableParts {
       var position = part.lowerBound
       while let sign = bytes[position..<part.upperBound].firstIndex(of: UInt8(ascii: "$")) {
@@ -42,12 +44,13 @@ extension Word {
   ///
   /// The word's ``origin`` changes, so that a variable's value is never taken for a flag, an operator or a keyword.
   ///
-  /// - Parameter keepsJSON: if the word is JSON, escapes the values so that it remains valid JSON.
-  public mutating func replaceVariables(
-    keepingJSON keepsJSON: Bool = false, by value: (_ name: String, _ word: Word) throws(ShellError) -> [UInt8]
+  /// - Parameters:
+  ///   - references: the word's ``references``, which the caller has already needed to check the names.
+  ///   - keepsJSON: if the word is JSON, escapes the values so that it remains valid JSON.
+  public mutating func replace(
+    _ references: [Reference], keepingJSON keepsJSON: Bool = false, by value: (_ name: String) -> [UInt8]
   ) throws(ShellError) {
     if variableParts.isEmpty { return }
-    let references = references
     if bytes.contains(where: Self.isSymbol) { rememberBareSymbols() }  // Typed wildcards must stay active.
     var json = keepsJSON && isJSONWithVariables ? JSONFiller() : nil
     var result: [UInt8] = []
@@ -55,7 +58,7 @@ extension Word {
     for (name, place) in references {
       let before = bytes[position..<place.lowerBound]
       json?.advance(past: before)
-      let plain = try value(name, self)
+      let plain = value(name)
       let filled = try json?.replacement(for: plain, of: name, in: self) ?? plain
       result += before
       valueParts.append(result.count..<result.count + filled.count)
@@ -70,32 +73,44 @@ extension Word {
     variableParts = []
   }
 
-  /// Makes the variables in JSON or a here-document expandable, for strict mode. Outside JSON, `\$` becomes `$`.
+  /// Finds the ``variableParts`` of a template, and turns `\$` into `$`. JSON keeps its `\\`, even before a `$`.
   public mutating func enableTemplateVariables() {
-    guard let template = template.take() else { return }
-    guard template == .text else {
+    guard let template = template.take(), template != .string else { return }
+    let backslash = UInt8(ascii: "\\")
+    guard bytes.contains(backslash) else {
       variableParts = [bytes.indices]
       return
     }
-    guard bytes.contains(UInt8(ascii: "\\")) else {  // Spares most texts the slow search.
-      variableParts.append(bytes.indices)
-      return
+    let isJSON = JSONExtent.begins(with: bytes.trimmed.first)
+    var rest = bytes[...]
+    var text: [UInt8] = []
+    var parts: [Range<Int>] = []
+    var start = 0
+    while let byte = rest.popFirst() {
+      if byte == backslash, rest.first == UInt8(ascii: "$") {
+        parts.append(start..<text.count)
+        text.append(rest.removeFirst())
+        start = text.count
+      } else if byte == backslash, rest.first == backslash, isJSON {
+        text += [byte, rest.removeFirst()]
+      } else {
+        text.append(byte)
+      }
     }
-    let pieces = bytes.split(separator: Array("\\$".utf8), omittingEmptySubsequences: false)
-    bytes = []
-    for (index, piece) in pieces.enumerated() {
-      if index > 0 { bytes.append(UInt8(ascii: "$")) }
-      variableParts.append(bytes.count..<bytes.count + piece.count)
-      bytes += piece
-    }
+    bytes = text
+    variableParts = parts + [start..<text.count]
   }
 
-  /// True if the word is JSON once its variables are replaced. It must contain a `"`, so `[$host]` counts as text.
+  /// True if the word is JSON, or lines of JSON, once its variables are replaced. It must contain a `"`, so `[$host]`
+  /// counts as text.
   var isJSONWithVariables: Bool {
     guard JSONExtent.begins(with: bytes.trimmed.first), bytes.contains(UInt8(ascii: "\"")) else { return false }
     var sample = bytes  // Try 0 for each variable, because it is valid both as a JSON value and inside a string.
     for (_, place) in references.reversed() { sample.replaceSubrange(place, with: [UInt8(ascii: "0")]) }
-    return JSONExtent.resemblesJSON(sample)
+    if endsBare, sample.last == UInt8(ascii: ";") { sample.removeLast() }  // It ends a request in a transaction.
+    if JSONExtent.resemblesJSON(sample) { return true }
+    return origin == .hereDocument
+      && sample.split(separator: UInt8(ascii: "\n")).allSatisfy { JSONExtent.resemblesJSON(Array($0)) }
   }
 
   /// The start of a variable's name at the end of the word, after its `$` or `${`. Nil if there is none.

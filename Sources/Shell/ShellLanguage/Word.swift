@@ -76,7 +76,7 @@ public struct Word: Sendable, Equatable {
     set { unboxedMarks.bareSymbols = newValue }
   }
 
-  /// Set if the word's variables are expanded only in strict mode, as in JSON and here-documents.
+  /// Set for a text with a `$` that has its own rules for variables, such as JSON or a here-document.
   public var template: Template?
 
   /// False if no `$` in the word can stand for a variable.
@@ -90,8 +90,10 @@ public struct Word: Sendable, Equatable {
     case json
     /// JSON with a variable in the place of a value: `{"port": $port}`.
     case jsonWithBareVariables
-    /// A here-document, or a word in the lines of a transaction. `\$` is a `$` there.
+    /// A here-document, or an unquoted word in the lines that a command reads.
     case text
+    /// A string in double quotes in the lines of a transaction. Its ``variableParts`` are already known.
+    case string
   }
 
   /// How the word was written. Quotes don't keep a word from being a flag. A here-document, and a word that

@@ -286,7 +286,7 @@ extension CommandSpelling {
     Self("if|test|[|[[", advice: "use `assert COMPARISON && COMMAND`, or `txn if COMPARISON then REQUEST`"),
     Self(
       "set -e|-u|-eu|-ex|-eux|-eo|-euo|-euxo|-o",
-      advice: "scripts and pasted lines already stop at the first error; for stricter checks, use `:set strict on`"),
+      advice: "scripts and pasted lines already stop at the first error, and at a variable that is not set"),
     Self("set +e", advice: "to continue a script after an error, use `:set keep-going on`"),
     Self("set -x|-v", advice: "to see the requests that a command would send, use `explain COMMAND`"),
     Self("set|put <key> <value> px <n>", advice: "a TTL is in whole seconds; use `put KEY VALUE --ttl SECONDS`"),

@@ -40,8 +40,8 @@ def scripts(section: Section) -> Iterator[list[Row]]:
     yield [Row(SHELL, "`status` of one member vs. `etcdctl endpoint status`", [MILLISECONDS],
                lambda: start_to_exit(remote("etch", "status"), "is healthy"),
                lambda: start_to_exit(remote("etcdctl", "endpoint", "status"), "\n"))]
-    yield [Row(SHELL, "`etch -c 'put a 1'` on a fresh embedded node", [MILLISECONDS],
-               lambda: start_to_exit([programs.etch, "-c", "put a 1"], "OK"))]
+    yield [Row(SHELL, "`etch --nodes 1 -c 'put a 1'` on a fresh embedded node", [MILLISECONDS],
+               lambda: start_to_exit([programs.etch, "--nodes", "1", "-c", "put a 1"], "OK"))]
 
     def piped(lines: int, command: Callable[[], Command]) -> Trial:
         script = once(lambda: write_keys(programs.folder() / "lines.etch", lines))

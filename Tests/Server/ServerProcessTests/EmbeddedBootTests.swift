@@ -16,7 +16,7 @@ import Testing
     ])
   func advertised(flags: String) async throws {
     let output = try await folder.bash(
-      #""$ETCH" -c 'put a 1' -c 'snapshot save s.db' >&2 && "$ETCH" \#(flags) -f s.etch"#,
+      #""$ETCH" --nodes 1 -c 'put a 1' -c 'snapshot save s.db' >&2 && "$ETCH" \#(flags) -f s.etch"#,
       etchScript: "!printenv ETCH_ENDPOINTS\n!sh client member list")
     let lines = output.text.split(separator: "\n")
     try #require(lines.count == 2, "\(output)")

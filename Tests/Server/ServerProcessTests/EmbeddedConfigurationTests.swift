@@ -102,16 +102,12 @@ import Testing
         "warning: unrecognized key in the configuration file: max-txn-opz"
       ),
       (
-        #"echo 'data-dir: d' > c.yml; "$ETCH" --config-file c.yml --warnings-as-errors -c 'put a 1'"#,
+        #"echo 'data-dir: d' > c.yml; echo 'put a 1' | "$ETCH" --config-file c.yml --warnings-as-errors"#,
         "this warning is an error"
       ),
       (#"ETCH_ENDPOINTS=a:1 "$ETCH" -c 'put a 1'"#, "set ETCDCTL_ENDPOINTS"),
       (#""$ETCH" --config-file etcd.yml put a 1"#, "`--local=etcd.yml`"),
-      (#""$ETCH" --config-file etcd.yml --warnings-as-errors put a 1"#, "note: --config-file has started"),
-      (
-        #"echo 'listen-client-urls: http://127.0.0.1:0' > c.yml; "$ETCH" --config-file c.yml --warnings-as-errors health"#,
-        "this warning is an error"
-      ),
+      (#"echo 'put a 1' | "$ETCH" --config-file etcd.yml --warnings-as-errors"#, "note: --config-file has started"),
       (#"ETCD_QUOTA_BACKEND_BYTES=1 "$ETCH" -- true"#, "ignores ETCD_QUOTA_BACKEND_BYTES"),
       (#""$ETCH" --nodes 1 -c 'put a 1' -c 'export a a.json'"#, "use --format json"),
       (

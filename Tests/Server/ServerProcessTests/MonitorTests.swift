@@ -109,7 +109,7 @@ import Testing
   func unavailable() async throws {
     let remote = try await run("!sh client monitor /app/")
     #expect(remote.status == 4 && remote.errorText.contains("watch --prefix /app/"), "\(remote)")
-    let closed = try await folder.bash(#""$ETCH" -c monitor"#)
+    let closed = try await folder.bash(#""$ETCH" --nodes 1 -c monitor"#)
     #expect(closed.status == 128 && closed.errorText.contains("--listen"), "\(closed)")
   }
 

@@ -47,7 +47,7 @@ struct BrowseTerminalTests {
 
   @Test("Without a terminal that supports full-screen output, browse names ls and tree")
   func refused() async throws {
-    let piped = try await Program.run(Program.etch, ["-c", "browse"])
+    let piped = try await Program.run(Program.etch, ["--nodes", "1", "-c", "browse"])
     #expect(piped.status == 4 && piped.errorText.contains("remedy: use `ls` or `tree` to list the keys"))
     let dumb = try PseudoTerminal.prompt(environment: ["TERM": "dumb"])
     try dumb.wait(for: "etch:memory> ")

@@ -14,7 +14,7 @@ struct GuidedRestoreTests {
   init() async throws {
     try await run(
       """
-      etch -c 'put /registry/services/web 1' -c 'snapshot save single.db'
+      etch --nodes 1 -c 'put /registry/services/web 1' -c 'snapshot save single.db'
       etch snapshot restore single.db --data-dir old \(Self.etcdutlFlags)
       etch --from-snapshot old snapshot save backup.db
       """)

@@ -64,14 +64,12 @@ struct MemberAddPromptTests {
     }
   }
 
-  @Test("is still refused in a script")
+  @Test("works in a sourced file too")
   func script() async throws {
-    try folder.write("\(Self.add) --yes\n", to: "add.etch")
+    try folder.write("\(Self.add) --learner\n", to: "add.etch")
     let terminal = try openPrompt()
-    #expect(try terminal.run("source \(folder.path)/add.etch").contains("standalone"))
-    #expect(try isStandalone(terminal))
-    let output = try await folder.bash(#""$ETCH" -f add.etch"#)
-    #expect(output.status != 0 && output.errorText.contains("takes no further members"), "\(output)")
+    _ = try terminal.run("source \(folder.path)/add.etch")
+    #expect(try !isStandalone(terminal))
   }
 
   @Test("keeps the IDs, the history, users, leases and undo", arguments: ["--learner", "--wait --yes"])

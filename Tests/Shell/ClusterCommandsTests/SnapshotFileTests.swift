@@ -9,7 +9,8 @@ struct SnapshotFileTests {
   @Test("The error for a file that isn't a snapshot has its type")
   func kinds() async throws {
     let folder = TemporaryFolder()
-    _ = try await Program.run(Program.etch, ["-c", "put a 1", "-c", "snapshot save \(folder.file("whole"))"])
+    _ = try await Program.run(
+      Program.etch, ["--nodes", "1", "-c", "put a 1", "-c", "snapshot save \(folder.file("whole"))"])
     let whole = try Data(contentsOf: URL(filePath: folder.file("whole")))
     try FileManager.default.createDirectory(atPath: folder.file("member/snap"), withIntermediateDirectories: true)
     for (name, bytes, expected) in [
@@ -33,7 +34,7 @@ struct SnapshotFileTests {
       "put a 1", "put b 1", "put a 2", "del b", "compaction 3", "endpoint hashkv", "endpoint hashkv --rev 4",
       "snapshot save \(folder.file("file"))",
     ]
-    let session = try await Program.run(Program.etch, lines.flatMap { ["-c", $0] })
+    let session = try await Program.run(Program.etch, ["--nodes", "1"] + lines.flatMap { ["-c", $0] })
     let reported = session.text.matches(of: /, (\d+)\n/).map { String($0.1) }
     let newest = try await Program.run(Program.etch, ["hashkv", folder.file("file")])
     let older = try await Program.run(Program.etch, ["hashkv", folder.file("file"), "--rev", "4"])
@@ -47,7 +48,8 @@ struct SnapshotFileTests {
     let folder = TemporaryFolder()
     func etch(_ words: String...) async throws -> Program.Output { try await Program.run(Program.etch, words) }
     let (file, data) = (folder.file("file"), folder.file("data"))
-    _ = try await etch("-c", "put a 1", "-c", "put a 2", "-c", "put b 1", "-c", "del b", "-c", "snapshot save \(file)")
+    _ = try await etch(
+      "--nodes", "1", "-c", "put a 1", "-c", "put a 2", "-c", "put b 1", "-c", "del b", "-c", "snapshot save \(file)")
     _ = try await etch("snapshot", "restore", file, "--data-dir", data)
     let database = "\(data)/member/snap/db"
     let before = try await etch("snapshot", "status", database, "-w", "json")

@@ -43,28 +43,6 @@ struct LetTests {
     #expect(output == "OK\nOK\n808080808080\n")
   }
 
-  @Test("Without a let, every $ is stored as it stands; after one, an unknown variable is an error")
-  func released() async throws {
-    let (status, output, errors) = try await runScript(
-      """
-      put /a $X${Y}"$Z"
-      get /a --print-value-only
-      let id = echo 1
-      put /a '$X'
-      put /a $ids
-      """)
-    #expect(status == 128)
-    #expect(output == "OK\n$X${Y}$Z\nOK\n")
-    #expect(
-      errors == """
-        warning: script:1:8: $X is not expanded, because etch expands variables only after one is set with `let` or -v
-          remedy: start etch with `-v X=VALUE`; to keep the text as typed, use single quotes
-        script:5:8: there is no variable ids
-          remedy: did you mean $id? For a literal $, write `'$ids'`
-
-        """)
-  }
-
   @Test(
     "A line for the system's shell is refused if it needs a variable that a program can't be given",
     arguments: [

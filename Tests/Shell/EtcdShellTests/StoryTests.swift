@@ -36,7 +36,7 @@ import Testing
     arguments: TestTier.sample(Story.all(in: "Scripts/ScriptStories.txt"), every: 3))
   func runInBash(story: Story) async throws {
     let output = try await runInShell(story.input.map { $0.dropFirst(2) + "\n" }.joined())
-    // Most stories cause this warning. LaunchStories.txt tests it.
+    // Piped stories cause this warning. LaunchStories.txt tests it.
     let warning = "warning: no cluster was specified, so etch is using a temporary in-memory node"
     try story.expect(story.input + output.text.lines().filter { !$0.isEmpty && !$0.hasPrefix(warning) })
   }

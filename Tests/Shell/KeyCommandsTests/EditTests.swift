@@ -6,7 +6,7 @@ import Testing
 struct EditTests {
   private func edit(_ value: String, _ editor: String) async throws -> Program.Output {
     let variables = ["VISUAL": editor]
-    let commands = ["-c", "put a \(value)", "-c", "edit a"]
+    let commands = ["--nodes", "1", "-c", "put a \(value)", "-c", "edit a"]
     return try await Program.run(Program.etch, commands, environment: variables)
   }
 
@@ -48,7 +48,7 @@ struct EditTests {
       grep name: /
       grep -l ^k8s. /
       """
-    let output = try await Program.run(Program.etch, ["-c", script])
+    let output = try await Program.run(Program.etch, ["--nodes", "1", "-c", script])
     let pod = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: db\n"
     #expect(
       output.text == """

@@ -102,7 +102,7 @@ struct ExportTests {
     try await withChildTasks { children in
       let writer = children.start { try await Program.run("sh", ["-c", writing, "sh"] + pipes) }
       let script = pipes.map { "import \($0)\n" }.joined()
-      #expect(try await Program.run(Program.etch, ["-c", script], timeout: .seconds(20)).status == 0)
+      #expect(try await Program.run(Program.etch, ["--nodes", "1", "-c", script], timeout: .seconds(20)).status == 0)
       _ = try await writer.value()
     }
   }

@@ -82,7 +82,8 @@ struct PlanPromptTests {
     let home = TemporaryFolder()
     let editor = try home.write("head -c 2000000 /dev/zero | tr '\\0' x >$1", to: "editor")
     let variables = ["VISUAL": "sh \(editor)"]
-    let errors = try await Program.run(Program.etch, ["-c", "edit /a"], environment: variables).errorText
+    let errors = try await Program.run(Program.etch, ["--nodes", "1", "-c", "edit /a"], environment: variables)
+      .errorText
     #expect(errors.contains("request is too large"))
     let file = String(try #require(errors.firstMatch(of: /your text is in (.+)/)).output.1)
     #expect(try Data(contentsOf: URL(filePath: file)).count == 2_000_000)

@@ -122,7 +122,8 @@ struct ImportPruneTests {
   @Test("A pipe that says nothing is not an empty source", arguments: [("", 3), ("{}", 0)])
   func silentPipe(text: String, status: Int32) async throws {
     let script = "import - --into /app --prune --allow-empty"
-    #expect(try await Program.run(Program.etch, ["-c", script], input: Array(text.utf8)).status == status)
+    #expect(
+      try await Program.run(Program.etch, ["--nodes", "1", "-c", script], input: Array(text.utf8)).status == status)
   }
 
   @Test("A folder whose export has failed cannot be imported until one succeeds")

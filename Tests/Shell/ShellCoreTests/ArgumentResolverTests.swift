@@ -75,7 +75,7 @@ struct ArgumentResolverTests {
     let start = "export '' \(folder.file("f"))\ndel --prefix ''\n"
     #expect(try await Aftermath(start + "let n = echo *\ncd /app\nimport \(folder.file("f")) $n/").keys == "")
     #expect(try await Aftermath(start + "let n = echo *\nimport \(folder.file("f")) /app/$n").keys == "")
-    let whole = try await Aftermath(start + "let n = echo *\ncd /app\nimport \(folder.file("f")) $n")
+    let whole = try await Aftermath(start + "let n = echo [ab]\ncd /app\nimport \(folder.file("f")) $n")
     #expect(whole.keys == "/app/a=2 /app/b=1" && whole.errors.contains("treated as a wildcard pattern"))
   }
 

@@ -8,7 +8,7 @@ struct BackupSourceTests {
 
   init() async throws {
     let saved = try await Program.run(
-      Program.etch, ["-c", "put a 1", "-c", "snapshot save \(folder.file("backup.db"))"])
+      Program.etch, ["--nodes", "1", "-c", "put a 1", "-c", "snapshot save \(folder.file("backup.db"))"])
     try #require(saved.status == 0, "\(saved)")
   }
 

@@ -42,19 +42,19 @@ struct RedirectionTests {
         """)
   }
 
-  @Test("Lines that were valid with these words keep their meaning")
-  func released() async throws {
+  @Test("In quotes and in a comparison, an operator is text")
+  func text() async throws {
     let (status, output, errors) = try await runScript(
       """
-      echo a > b | c
-      put /a <
-      put /b >
+      echo a '>' b \\| c
+      put /a '<'
+      put /b ">"
       put /c '|'
-      get a <
+      get a '<'
       get /a --print-value-only
       get /c --print-value-only
       txn if mod(/a) > 0 then put /d 1 else get /a
-      time echo a > b
+      time echo 'a > b'
       """)
     #expect(status == 0, "\(errors)")
     #expect(output == "a > b | c\nOK\nOK\nOK\n<\n|\nSUCCESS\n\nOK\na > b\n")

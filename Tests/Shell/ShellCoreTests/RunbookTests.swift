@@ -128,9 +128,6 @@ struct RunbookTests {
     #expect(output.status == 0 && output.errorText.hasPrefix("note: seed.sh:2:"), "\(output)")
   }
 
-  @Test("A file without etcdctl lines runs up to its first error")
-  func ownLines() async throws { #expect(try await run("# etcdctl get a\nput /fetch 1\nbogus").text == "OK\n") }
-
   @Test(
     "An exported variable is no key export, and its value is not printed",
     arguments: [
@@ -144,12 +141,22 @@ struct RunbookTests {
     }
   }
 
-  @Test("A command that Bash has too gets a note only beside etcdctl lines", arguments: ["cd /", "rm /a", "echo a;b"])
+  @Test("A command that Bash has too gets a note only beside etcdctl lines", arguments: ["ls /", "echo a;b"])
   func ownMeaning(line: String) async throws {
     for (script, isNoted) in [("etcdctl get /a\n\(line)", true), ("\(line)\netcdctl get /a", true), (line, false)] {
       let output = try await run("put /a 1\n\(script)", as: "cat seed.sh | job --warnings-as-errors")
       #expect(output.status == 0 && output.errorText.contains("etch's own") == isNoted, "\(output)")
     }
+  }
+
+  @Test(
+    "A command that would change keys is refused in such a file, wherever it stands",
+    arguments: ["cd /", "rm /a", "cp /a /b", "mv /a /b", "set /a 2"], ["job -f seed.sh", "job --keep-going -f seed.sh"])
+  func changingCommand(line: String, command: String) async throws {
+    let output = try await run("put /a 1\n\(line)\netcdctl get --prefix /", as: command)
+    #expect(output.status == 128 && ["", "OK\n/a\n1\n"].contains(output.text), "\(output)")
+    let piped = try await run("put /a 1\n\(line)\netcdctl put /c 1", as: "cat seed.sh | job")
+    #expect(piped.status == 128 && piped.errorText.contains("stdin:2:1: in a script with lines for Bash"), "\(piped)")
   }
 
   @Test(
@@ -172,7 +179,7 @@ struct RunbookTests {
   @Test(arguments: [
     ("get /d/", "job -f seed.sh", ":set patterns on"), ("get /d/a@2", "job -f seed.sh", ":set patterns on"),
     (#"etcdctl put /k {"a":1}"#, "job --warnings-as-errors=all -f seed.sh", "single quotes"),
-    ("etcdctl put /k << E\nv\nE", "job -f seed.sh", "no line of seed.sh was run"),
+    ("etcdctl put /k <<\nv\nE", "job -f seed.sh", "no line of seed.sh was run"),
     ("", "etch --check seed.etch", "-f"), ("import $SECRETS", "job -v SECRETS=prod.yaml -f seed.sh", "prod.yaml"),
     ("etcdctl --endpoints=127.0.0.1:1 get a", "job -f seed.sh -- true", "--listen"),
   ])
@@ -206,21 +213,21 @@ struct RunbookTests {
 
   @Test("The note about etch's own commands appears once, but =all stops each of them")
   func oneNote() async throws {
-    let script = "etcdctl put /a 1\ncd /\nrm /a\nkeys"
+    let script = "etcdctl put /a 1\nls /\npwd\nkeys"
     #expect(try await run(script).errorText.ranges(of: "etch's own").count == 1)
     #expect(try await run(script, as: "job --keep-going --warnings-as-errors=all -f seed.sh").text == "OK\n/a\n")
   }
 
   @Test(
-    "Waiting for a literal DIR/ gets a note that only informs",
+    "Waiting for a literal DIR/ is refused",
     arguments: [
       ("watch /app/ &", true), ("assert --fails await /app/ --timeout 1ms", true), ("watch '/app/' &", false),
       ("watch --prefix /app/ &", false), ("etcdctl watch /app/ &", false), ("put /app/ 1\nwatch /app/ &", false),
       (":set patterns on\nwatch /app/ &", false),
     ])
-  func literalDirectory(lines: String, isNoted: Bool) async throws {
-    let output = try await run(lines, as: "job --strict --warnings-as-errors=all -f seed.sh")
-    #expect(output.status == 0 && output.errorText.contains("final slash") == isNoted, "\(output)")
+  func literalDirectory(lines: String, isRefused: Bool) async throws {
+    let output = try await run(lines)
+    #expect(output.status == (isRefused ? 128 : 0) && output.errorText.contains("--prefix") == isRefused, "\(output)")
   }
 
   @Test(

@@ -69,11 +69,12 @@ struct ScriptRunnerTests {
   }
 
   @Test(
-    "A prompt refuses the habits that a script is warned of", arguments: ["put /a <file", "get /a |jq", "put /a $(id)"])
+    "A prompt refuses the shell syntax that a script refuses",
+    arguments: ["put /a <file", "get /a |jq", "put /a $(id)"])
   func habitAtPrompt(line: String) throws {
     let typed = ScriptReader(name: "prompt", text: [], isTyped: true)
     let session = CapturedSession(StubEtcd(), mode: .prompt, input: typed).session
-    #expect(throws: ShellError.self) { try session.review(session.line(try Tokenizer.statements(in: line)[0])) }
+    #expect(throws: ShellError.self) { try session.line(try Tokenizer.statements(in: line)[0]).validCommand() }
   }
 
   @Test("A lock that expires ends the line that runs")
@@ -106,7 +107,7 @@ struct ScriptRunnerTests {
     "Input without an end is refused under a cap on memory", .limitsMemory,
     arguments: TestTier.sample(["put k < /dev/zero", "import /dev/zero"], every: 2))
   func endlessInput(line: String) async throws {
-    let output = try await runInShell("ulimit -d 1500000; etch -c '\(line)'")
+    let output = try await runInShell("ulimit -d 1500000; etch --nodes 1 -c '\(line)'")
     #expect([1, 3].contains(output.status) && output.text.contains("longer than 64 MiB"), "\(output)")
   }
 

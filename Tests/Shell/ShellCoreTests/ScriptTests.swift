@@ -113,7 +113,7 @@ struct ScriptTests {
     let (status, _, errors) = try await runScript("source \(inner)\nput a 1")
     #expect(status == 128)
     #expect(errors.hasPrefix("\(inner):2:15: "))
-    #expect(errors.split(separator: "\n").count { !$0.hasPrefix("  ") } == 1)
+    #expect(errors.split(separator: "\n").dropFirst().filter { !$0.hasPrefix("  ") } == ["no line of \(inner) was run"])
 
     try "put a 1\nexit 9\n".data.write(to: URL(filePath: inner))
     let (last, output, _) = try await runScript("source \(inner)\nput b 1")
@@ -172,17 +172,6 @@ struct ScriptTests {
     #expect(invalid.errors.hasPrefix("script:1:7: the multi-line value is not valid JSON\n") && invalid.output == "")
     let open = try await runScript("put a {\n  \"port\": 8080,\nget a\n")
     #expect(open.errors.hasPrefix("script:1:7: the opening bracket is never closed\n") && open.output == "")
-  }
-
-  @Test("A semicolon at the end of a value is stored, with a warning on standard error")
-  func semicolon() async throws {
-    let (status, output, errors) = try await runScript("put a 1;\nput b '1;'\ntxn put c 1;\nget a --print-value-only")
-    #expect(status == 128)
-    #expect(output == "OK\nOK\n")
-    #expect(
-      errors.hasPrefix(
-        "warning: script:1:7: the semicolon in 1; is treated as part of the argument; "
-          + "commands do not need a trailing semicolon\nscript:3:"))
   }
 
   @Test("Settings last, flags apply to one command")

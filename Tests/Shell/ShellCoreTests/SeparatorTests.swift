@@ -17,11 +17,12 @@ struct SeparatorTests {
   }
 
   @Test(
-    "An operator that would go to a program is refused before an etch command, and at the end",
+    "An operator that would go to a program is refused",
     arguments: [
       "lock /l -- true && put /a 1", "lock /l -- true v1 || del /app/port", "lock /l -- true && make && put /a 1",
       "watch /a -- true && put /a 1", "time lock /l -- true && put /a 1", "alias p put /a 1\nlock /l -- true && p",
-      "lock /l -- true &&\nput /a 1", "lock /l -- true ||\nrm /app/port", "lock /l -- true &&",
+      "lock /l -- true a && cd /b", "lock /l -- true a || rm b", "lock /l -- true a && make", "lock /l -- true a; make",
+      "lock /l -- true a && \\\n cd /b",
     ],
     [Session.Mode.script, .prompt])
   func refused(line: String, mode: Session.Mode) async throws {
@@ -31,18 +32,22 @@ struct SeparatorTests {
   }
 
   @Test(
-    "Otherwise the line runs, with a note unless the operator is quoted or no command follows it",
+    "A quoted operator is text, as is a semicolon in a sentence",
     arguments: [
-      ("lock /l -- true a && cd /b", true), ("lock /l -- true a || rm b", true), ("lock /l -- true a && make", true),
-      ("lock /l -- true a && \\\n cd /b", true), ("lock /l -- true '&&' put", false), (#"lock /l -- true \&\&"#, false),
-      ("lock /l -- true a; put /a 1", true), ("echo a && put /a 1", true), ("echo a; put /a 1", true),
-      ("let v = echo a || del /app", true), ("echo a && b", false), ("echo 'a && put /a 1'", false),
-      ("txn get /app; get /top", false), ("alias g echo a && get /app", false),
+      "lock /l -- true '&&' put", #"lock /l -- true \&\&"#, "echo 'a && put /a 1'", "echo done; next step",
+      "txn get /app; get /top", "alias g echo a && get /app",
     ])
-  func noted(line: String, hasNote: Bool) async throws {
-    let (outcome, keys) = try await run(":set strict on\n:set warnings-as-errors all\n\(line)")
-    #expect(outcome.status == 0 && keys.isEmpty, "\(outcome)")
-    #expect(outcome.errors.hasPrefix("note: ") == hasNote, "\(outcome.errors)")
+  func text(line: String) async throws {
+    let (outcome, keys) = try await run(line)
+    #expect(outcome.status == 0 && keys.isEmpty && outcome.errors.isEmpty, "\(outcome)")
+  }
+
+  @Test(arguments: [
+    "echo a && put /a 1", "echo a; put /a 1", "let v = echo a || del /app", "echo a && b", "echo a ; b",
+  ])
+  func refusedAfterEcho(line: String) async throws {
+    let outcome = try await run(line).0
+    #expect(outcome.status == 128 && outcome.output.isEmpty, "\(outcome)")
   }
 
   @Test("Without --, the prompt still runs the commands one after the other")

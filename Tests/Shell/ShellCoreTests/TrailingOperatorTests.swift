@@ -87,17 +87,20 @@ struct TrailingOperatorTests {
   }
 
   @Test(
-    "As a value, a pattern or text, the operator ends the line",
+    "As a value, a pattern or text, the operator needs quotes",
     arguments: [
       "echo a &&", "echo a |", "put /a &&", "put /a |", "grep -F |", "grep -e ||", "find &&", "keys ||",
       "ls -r /app --exclude &&", "txn put /a &&", "txn put /a 1; put /b ||", "assert value(/top) != &&",
-      "let a = echo &&", "alias g get /app &&", "get /app '&&'", #"get /app \|"#,
-    ],
-    [Session.Mode.script, .prompt])
-  func text(line: String, mode: Session.Mode) async throws {
-    let (outcome, contents) = try await run("put /top 1\n\(line)\nput /after 1", in: mode)
-    #expect(outcome.status == 0 && contents["/after"] != nil, "\(outcome.errors)")
-    #expect(outcome.errors.contains("treated as text") == line.hasSuffix(" |"), "\(outcome.errors)")
+      "let a = echo &&", "get /app &&",
+    ])
+  func text(line: String) async throws {
+    let refused = try await run(line, in: .script).0
+    #expect(refused.status == 128 && refused.errors.contains("quote it"), "\(refused.errors)")
+    let quoted = line.replacing(/[&|]+$/) { "'\($0.output)'" }
+    for mode in [Session.Mode.script, .prompt] {
+      let (outcome, contents) = try await run("put /top 1\n\(quoted)\nput /after 1", in: mode)
+      #expect(outcome.status == 0 && contents["/after"] != nil, "\(outcome.errors)")
+    }
   }
 
   @Test("At a terminal, Enter after the operator runs nothing yet", arguments: ["xterm", "dumb"])

@@ -22,25 +22,18 @@ struct WarningTests {
   }
 
   private static let nodes = [
-    Mistake("no cluster was specified", "try -c 'del --prefix /sessions/'"),
-    Mistake("no cluster was specified", "try -c 'put /started now' -c 'snapshot save new.db'"),
-    Mistake("no cluster was specified", "try --batch -c 'put /a 1'"),
-    Mistake("no cluster was specified", "try -c 'lock job touch ran'"),
-    Mistake("ETCDCTL_CACERT is set", "echo status | ETCDCTL_CACERT=ca.pem try"),
-    Mistake("no key has ever been written", "try --data-dir typo -c 'snapshot save new.db'"),
-    Mistake("no key has ever been written", "try --data-dir typo -c health", after: "etch --data-dir typo -c pwd"),
-    Mistake("no key has ever been written", "try --data-dir typo --nodes 1 -c defrag"),
-    Mistake(
-      "has just been created", "rm -rf typo; try --data-dir typo -c 'put /started now' -c 'snapshot save new.db'"),
-    Mistake("there is no data directory", "try --data-dir typo snapshot save new.db"),
+    Mistake("no cluster was specified", "echo 'del --prefix /sessions/' | try"),
+    Mistake("no cluster was specified", "printf 'put /started now\\nsnapshot save new.db' | try"),
+    Mistake("no cluster was specified", "echo 'put /a 1' | try --batch"),
+    Mistake("no cluster was specified", "echo 'lock job touch ran' | try"),
+    Mistake("there is no data directory", "try --data-dir typo --readonly -c ls"),
     Mistake("the snapshot will be empty", "try --nodes 1 snapshot save new.db"),
     Mistake("the snapshot will be empty", "try $d snapshot save new.db", after: "etch $d del --prefix /"),
-    Mistake("temporary copy are discarded", "try --from-snapshot b.db defrag", after: "etch $d snapshot save b.db"),
     Mistake(
       "overrides ETCDCTL_CONTEXT", "ETCDCTL_CONTEXT=a ETCDCTL_ENDPOINTS=unix://b try -c '!touch ran'",
       after: "echo 'context a --endpoints unix://a' > .etchrc"),
     Mistake("--user is ignored", "try $d --user joe:secret put /a 1"),
-    Mistake("is not a known environment variable", "ETCDCTL_ENDPONTS=a try $d put /a 1"),
+    Mistake("is not a known environment variable", "ETCDCTL_CACRET=a try $d put /a 1"),
     Mistake("--nodes is ignored", "try --nodes 1 snapshot restore b.db", after: "etch $d snapshot save b.db"),
   ]
 
@@ -54,9 +47,6 @@ struct WarningTests {
     Mistake(
       "conflict markers", "try $d import in --into /app --prune --max-delete 5",
       after: "mkdir in; echo '<<<<<<< HEAD' > in/a"),
-    Mistake(
-      "a variable is empty", "try $d -v env= -c 'import envs/$env --into /app --prune --max-delete 5'",
-      after: "mkdir -p envs/prod; echo 1 > envs/prod/a; echo 1 > envs/a"),
     Mistake("has a $ in a value", "try $d import f.env", after: "printf 'A=1\\nB=$HOME\\n' > f.env"),
     Mistake("has a quoted value", "try $d import f.properties", after: #"echo 'a="1"' > f.properties"#),
     Mistake("begins with #", "try $d import f.yaml", after: "echo 'color: #ff0000' > f.yaml"),
@@ -67,10 +57,6 @@ struct WarningTests {
   ]
 
   private static let lines = [
-    Mistake("is not supported", "try $d -c 'put /a $(date)'"),
-    Mistake("a variable is empty", "try $d -v name= -c 'del --prefix /app/$name'"),
-    Mistake("compares bytes", "try $d -c 'assert value(/app/b) < 9' -c 'put /a 1'"),
-    Mistake("only the key /app/ itself", "try $d -c 'watch /app/ -- true &' -c 'put /a 1'"),
     Mistake("no program follows", "try $d -c 'lock job -- &'"),
     Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d lock job etch version"),
     Mistake("a different cluster", "try $d -c '!etch --nodes 1 version > ran || etch del /a'"),
@@ -143,14 +129,13 @@ struct WarningTests {
   }
 
   @Test(
-    "A single command warns if an empty variable leaves it with the default endpoint",
-    arguments: ["ENDPOINTS", "CONTEXT"])
-  func emptyVariable(name: String) throws {
+    "A single command warns if an empty variable leaves it with the default endpoint")
+  func emptyVariable() throws {
     func warnings(_ words: [String]) throws -> [String] {
-      try Launch(arguments: words.map { Array($0.utf8) }, environment: ["ETCDCTL_\(name)": ""], isInteractive: false)
+      try Launch(arguments: words.map { Array($0.utf8) }, environment: ["ETCDCTL_ENDPOINTS": ""], isInteractive: false)
         .warnings.map(\.problem.message)
     }
-    #expect(try warnings(["etch", "del", "a"]) == ["ETCDCTL_\(name) is empty, so etch is using 127.0.0.1:2379"])
+    #expect(try warnings(["etch", "del", "a"]) == ["ETCDCTL_ENDPOINTS is empty, so etch is using 127.0.0.1:2379"])
     #expect(try warnings(["etch", "--endpoints=a:1", "del", "a"]) == [])
     #expect(try warnings(["etcdctl", "del", "a"]) == [])
   }

@@ -67,14 +67,15 @@ struct EmbeddedTutorialTests {
       ])
   }
 
-  @Test("runs as a piped command file, without warnings", arguments: pairs)
-  func piped(killing pair: String) async throws {
+  @Test("runs as a piped command file", arguments: pairs, ["", "--nodes 1 --data-dir d --warnings-as-errors"])
+  func piped(killing pair: String, flags: String) async throws {
+    let killed = flags.isEmpty ? pair.replacing("node-1", with: "default") : pair
     let script = try String(contentsOfFile: Repository.file("Sources/etch/etch.docc/five-nodes.etch"), encoding: .utf8)
-    try folder.write(script.replacing(Self.allPairs[0], with: pair), to: "tutorial.etch")
+    try folder.write(script.replacing("node-b node-c", with: killed), to: "tutorial.etch")
     let output = try await folder.bash(
-      #"cat tutorial.etch | "$ETCH" --nodes 1 --data-dir d --warnings-as-errors"#, timeout: .seconds(600))
+      #"cat tutorial.etch | "$ETCH" \#(flags)"#, timeout: .seconds(600))
     #expect(output.status == 0 && output.text.hasSuffix("cluster is healthy\n"), "\(output)")
-    let hashes = output.text.matches(of: /node-.,? +up\b.*\b3,? +(\w+)\n/).map(\.1)
+    let hashes = output.text.matches(of: /(?:node-.|default),? +up\b.*\b3,? +(\w+)\n/).map(\.1)
     #expect(hashes.count == 5 && Set(hashes).count == 1, "\(output)")
   }
 

@@ -35,7 +35,7 @@ struct InputMeterTests {
   @Test(
     "Input that can be as large as a database is refused before the memory runs out", .limitsMemory,
     arguments: TestTier.sample(
-      ["cat /dev/zero | etch --from-snapshot - -c 'get a'", "yes '' | etch -c 'import -'"], every: 2))
+      ["cat /dev/zero | etch --from-snapshot - -c 'get a'", "yes '' | etch --nodes 1 -c 'import -'"], every: 2))
   func relativeToMemory(line: String) async throws {
     let output = try await runInShell("ulimit -d 600000; \(line)")
     #expect(output.status != 0 && output.text.contains("is too large to read into memory"), "\(output)")

@@ -10,10 +10,7 @@ struct VariableTests {
   private static func words(_ line: String, piece size: Int = .max) throws -> [Word] {
     try TokenizerTests.statements(Array(line.utf8), piece: size)[0].words.map { word in
       var word = word
-      try word.replaceVariables { name, word throws(ShellError) in
-        guard let value = values[name] else { throw ShellError("no \(name)", at: word) }
-        return Array(value.utf8)
-      }
+      try word.replace(word.references) { Array((values[$0] ?? "").utf8) }
       return word
     }
   }
@@ -34,12 +31,10 @@ struct VariableTests {
     }
   }
 
-  @Test("A value is never a flag, and an unknown variable is an error at its word")
+  @Test("A value is never a flag")
   func values() throws {
     #expect(try Self.words("get $dash")[1].looksLikeFlag == false)
     #expect(try Self.words("get --lease=$a")[1].looksLikeFlag)
-    let error = #expect(throws: ShellError.self) { try Self.words("put x $b") }
-    #expect(error?.message == "no b" && error?.column == 7)
   }
 
   @Test("The lines of a here-document stay as they are")

@@ -10,7 +10,6 @@ struct SuggestionFilterTests {
   private func allows(_ line: String) -> Bool {
     var translator = Translator(table: .standard)
     translator.settings.aliases["wipe"] = ["del", "-r", "-y"].map { Word($0) }
-    translator.variables.areInUse = true
     return SuggestionFilter().allows(line, translator)
   }
 

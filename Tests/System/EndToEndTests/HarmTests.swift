@@ -42,10 +42,10 @@ import Testing
 
   @Test("No error advises deleting a prefix in use, or converting a snapshot to text")
   func advice() async throws {
-    let bench = try await etch("-c", "put /registry/a 1", "-c", "bench put --prefix /registry/")
+    let bench = try await etch("--nodes", "1", "-c", "put /registry/a 1", "-c", "bench put --prefix /registry/")
     #expect(bench.errorText.contains("has keys") && !bench.errorText.contains("del --prefix"), "\(bench)")
     let folder = TemporaryFolder()
-    _ = try await etch("-c", "put a 1", "-c", "snapshot save \(folder.file("b"))")
+    _ = try await etch("--nodes", "1", "-c", "put a 1", "-c", "snapshot save \(folder.file("b"))")
     let imported = try await Program.run(
       "/bin/sh", ["-c", #""$0" --data-dir "$1.d" import - <"$1""#, Program.etch, folder.file("b")])
     #expect(imported.errorText.contains("is a snapshot"), "\(imported)")
@@ -69,7 +69,7 @@ import Testing
   func revisionBump() async throws {
     let folder = TemporaryFolder()
     let output = try await etch(
-      "-c", "put a 1", "-c", "snapshot save \(folder.file("b"))", "-c",
+      "--nodes", "1", "-c", "put a 1", "-c", "snapshot save \(folder.file("b"))", "-c",
       "snapshot restore \(folder.file("b")) --data-dir \(folder.file("d")) --mark-compacted --bump-revision \(Int64.max - 2)"
     )
     #expect(output.errorText.contains("cannot be raised"), "\(output)")

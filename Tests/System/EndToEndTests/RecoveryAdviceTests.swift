@@ -7,7 +7,7 @@ import Testing
 
   private func savedSnapshot() async throws -> String {
     let path = folder.file("backup.db")
-    try #require(try await etch("-c", "put a 1", "-c", "snapshot save \(path)").status == 0)
+    try #require(try await etch("--nodes", "1", "-c", "put a 1", "-c", "snapshot save \(path)").status == 0)
     return path
   }
 
@@ -16,7 +16,7 @@ import Testing
     ("snapshot restore backup.db --rev 3", "--until"),
   ])
   func guesses(line: String, advice: String) async throws {
-    let output = try await etch("-c", line)
+    let output = try await etch("--nodes", "1", "-c", line)
     #expect(output.status == 1 && output.errorText.contains(advice), "\(output)")
   }
 
@@ -42,7 +42,7 @@ import Testing
     try #require(try await etch(["--data-dir", data], input: script).status == 0)
     let file = folder.file("lost.ndjson")
     _ = try await etch("--replay", data, "--until", "2", "export", "/app/", file)
-    #expect(try await etch("-c", "import \(file)", "-c", "lease list").text.contains("found 1 lease"))
+    #expect(try await etch("--nodes", "1", "-c", "import \(file)", "-c", "lease list").text.contains("found 1 lease"))
     let preview = try await etch("--data-dir", data, "revert", "/app/lock@2", "--dry-run")
     #expect(preview.errorText.contains("would be written without a lease"), "\(preview)")
   }

@@ -10,7 +10,7 @@ struct ScriptLineTests {
     #expect(try await etch(["--check"] + lines).status == 0)
     for line in ["etcdctl --endpoints 127.0.0.1:1 del one", "export ETCDCTL_ENDPOINTS=127.0.0.1:1\netcdctl del one"] {
       let output = try await etch(lines + ["-c", line])
-      #expect(output.status != 0 && output.errorText.contains("other endpoints"), "\(output)")
+      #expect(output.status != 0 && output.errorText.contains(/other endpoints|change the connection/), "\(output)")
     }
   }
 

@@ -85,7 +85,7 @@ struct UnattendedGuardTests {
   @Test(
     "The flag keeps its Boolean values", arguments: [("true", 128), ("1", 128), ("False", 0), ("0", 0), ("some", 1)])
   func booleanValues(value: String, status: Int32) async throws {
-    #expect(try await etch("--warnings-as-errors=\(value)", "-c", "put a 1").status == status)
+    #expect(try await etch("--warnings-as-errors=\(value)", input: "put a 1").status == status)
   }
 
   @Test("The setting also applies to a batch")

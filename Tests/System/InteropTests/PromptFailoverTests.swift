@@ -169,7 +169,7 @@ import Testing
 
   @Test("As etcdutl, every command takes --timeout, as since 3.7")
   func etcdutlTimeout() async throws {
-    #expect(try await etch("-c", "put a 1", "-c", "snapshot save \(folder.file("s.db"))").status == 0)
+    #expect(try await etch("--nodes", "1", "-c", "put a 1", "-c", "snapshot save \(folder.file("s.db"))").status == 0)
     let programs = [try link("etcdutl")] + [RealEtcd.program("etcdutl", .v37)].compactMap(\.self)
     for (number, program) in programs.enumerated() {
       for line in [

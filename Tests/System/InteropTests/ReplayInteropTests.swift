@@ -102,7 +102,8 @@ import Testing
     let etcd = try await RealEtcd.start(release)
     for file in ["snap/db", "wal/0000000000000000-0000000000000000.wal"] {
       for command in ["snapshot save", "export a", "get a >", "get a >>"] {
-        let output = try await etch("-c", "put a 1", "-c", "\(command) \(etcd.dataDirectory)/member/\(file)")
+        let output = try await etch(
+          "--nodes", "1", "-c", "put a 1", "-c", "\(command) \(etcd.dataDirectory)/member/\(file)")
         #expect(output.status != 0 && output.errorText.contains("a running member"), "\(command) \(file): \(output)")
       }
     }
@@ -110,7 +111,7 @@ import Testing
     let descriptor = open(backup, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
     defer { close(descriptor) }
     try #require(flock(descriptor, LOCK_EX) == 0)
-    let output = try await etch("-c", "put a 1", "-c", "snapshot save \(backup)")
+    let output = try await etch("--nodes", "1", "-c", "put a 1", "-c", "snapshot save \(backup)")
     #expect(output.status == 0, "\(output)")
     etcd.kill()
   }

@@ -215,7 +215,7 @@ private struct PasswordReader {
     var word = Word(String(text), line: input.lineNumber)
     // In a script, mark the word as a template, so that its variables are expanded.
     if input.scriptName != nil { word.template = .text }
-    guard let password = try? session.expandingVariables(in: word) else {
+    guard let password = try? session.expandingVariables(in: word, after: []) else {
       // The original error is discarded, because it would reveal the password.
       throw ShellError.badArguments(
         "the password refers to an undefined variable", remedy: "write \\$ to include a literal $ in the password",

@@ -24,7 +24,7 @@ struct MemberAddition {
     let isInteractiveLab = session.isTypedAtPrompt && session.node.lab != nil  // A lab is an embedded cluster.
     // `canGrow` means that this command may turn a standalone embedded node into an embedded cluster.
     if session.canGrow || isInteractiveLab { try checkIsNewName(name, among: members) }
-    if isSecondVoter, session.canGrow {
+    if isSecondVoter, session.canGrow, session.isTypedAtPrompt {
       if !session.jobs.all.isEmpty {
         invocation.note(
           "locks and leases end if the cluster has no quorum for longer than their TTL; --wait avoids that")
@@ -119,10 +119,6 @@ struct MemberAddition {
   /// Replaces the node's own advice, which is to start an empty cluster, if there is a way to keep the keys.
   private func explained(forStandaloneNode error: EtcdError) -> EtcdError {
     let node = session.node
-    if node.growIntoCluster != nil {
-      return error.explained(
-        remedy: "type `member add` at the prompt, or run the script with `etch --nodes 1 -f FILE`")
-    }
     if let path = node.dataDirectory?.path {
       let copy = (path.hasSuffix("/") ? String(path.dropLast()) : path) + "-cluster"
       return error.explained(

@@ -74,7 +74,7 @@ extension Invocation {
     let remedy = "start etch with `--listen 2379`, or use `watch` to see this session's writes"
     if waits { throw .badArguments(message, remedy: remedy) }
     // Only warn, because the same script may be run with or without --listen.
-    try session.warn(Warning(message, remedy: remedy, refusal: .strictOrTyped, repetition: .limited))
+    try session.warn(Warning(message, remedy: remedy))
     return CallMonitor()
   }
 

@@ -19,7 +19,7 @@ extension Command {
     let word = invocation.words[0]
     let session = invocation.session
     let reader = try session.reader(sourcing: word)
-    let verdict = await FileReviewer().preflight([reader], in: session)  // Checks a file of etcdctl lines first.
+    let verdict = await FileReviewer().preflight([reader], in: session)
     if verdict != ExitStatus.success { throw ExitAfterReport(status: verdict, summary: session.script.lastFailure) }
     // The -w flag of `source` applies to the commands in the file.
     let previousFormat = session.settings.format

@@ -53,8 +53,12 @@ struct Launch: Sendable {
   var warnings: [Warning] = []
   /// The variables given by `-v`.
   var variables = Variables()
-  /// Set if the embedded node is probably not what the user meant.
-  var nodeWarning: Warning?
+  /// Set if the node is probably not what the user meant.
+  var nodeDoubt: NodeDoubt?
+  /// The unknown variables that resemble those for the endpoints or the context.
+  var mistypedClusterVariables: [IgnoredVariable] = []
+  /// False if the connection has only the default endpoint.
+  var hasNamedCluster = false
   /// The flags on the command line that select a cluster or an embedded node.
   var clusterFlags: [Flag] = []
   /// True with `--check`.
@@ -138,15 +142,14 @@ struct Launch: Sendable {
     try chooseMode(flags, rest)
     try chooseFollowUp(flags, program: externalProgram)
     labSocket = inheritedLabSocket(environment)
+    hasNamedCluster = connection.specifiesCluster
     try chooseNode(flags, environment)
     clusterFlags = (GlobalFlags.remote + GlobalFlags.embedded).filter(flags.isGiven)
     try rejectUnusedReplay()
     try applyScriptFlags(flags, environment)
     try rejectSavingContext(flags)
-    nodeWarning = warningAboutEmbeddedNode(flags, environmentFlags, environment)
+    try checkNode(flags, leadingFlags: leadingFlags, inherited: environmentFlags, environment)
     warnOfIgnoredFlags(flags)
-    addNoteForTrailingNodeFlag(flags, leadingFlags: leadingFlags)
-    addNotesForUnreadVariables(in: environment)
     addNoteForDetachedLocalFile(in: words)
     if let defaultContext { warnIfLeaving(defaultContext, flags) }
     isNodeDefaultForPrograms = isIsolated
@@ -270,7 +273,7 @@ struct Launch: Sendable {
     } else if case .oneShot = mode {
       connection.useDefaultEndpoints()
       node = .remote
-      warnOfEmptyVariables(in: environment)
+      try checkEmptyVariables(in: environment)
     }
   }
 
@@ -367,20 +370,12 @@ struct Launch: Sendable {
   ) throws(ShellError) -> FlagValues {
     let prefix = "ETCDCTL_"
     var flags = isVersion2 ? try V2GlobalFlags.read(environment) : FlagValues()
-    var environment = environment
-    // --local and --ssh have no variables. Warn about the likely names, and remove them to avoid a second warning.
-    for flag in GlobalFlags.host where program == .etch {
-      for variable in ["ETCH_\(flag.name.uppercased())", flag.variable] {
-        guard environment.removeValue(forKey: variable) != nil else { continue }
-        warnings.append(
-          Warning("\(variable) is ignored; pass --\(flag.name), or put it in a context and set ETCDCTL_CONTEXT"))
-      }
-    }
     for variable in environment.keys.filter({ $0.hasPrefix(prefix) }).sorted() {
       guard let flag = GlobalFlags.withVariable.first(where: { $0.variable == variable }) else {
         let isKnown = ["ETCDCTL_API", "ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END"].contains(variable)
         let isReadAsV2 = isVersion2 && V2GlobalFlags.successor(ofVariable: variable) != nil
-        if !isKnown, !isReadAsV2 { warnOfUnknownVariable(variable) }
+        let isForHost = program == .etch && GlobalFlags.host.contains { $0.variable == variable }  // See `checkNode`.
+        if !isKnown, !isReadAsV2, !isForHost { warnOfUnknownVariable(variable) }
         continue
       }
       try flags.set(flag, toVariable: variable, in: environment)
@@ -389,14 +384,21 @@ struct Launch: Sendable {
   }
 
   private mutating func warnOfUnknownVariable(_ variable: String) {
-    if let flag = V2GlobalFlags.successor(ofVariable: variable) {
-      return warnings.append(Warning("\(variable) is ignored unless ETCDCTL_API=2; use \(flag.variable)"))
-    }
+    let successor = V2GlobalFlags.successor(ofVariable: variable)
     let near = NearMiss.best(
       for: String(variable.trimmingPrefix("ETCDCTL_")),
       among: GlobalFlags.withVariable.map { String($0.variable.trimmingPrefix("ETCDCTL_")) })
-    let warning = Warning(
-      "\(variable) is not a known environment variable" + (near.map { "; did you mean ETCDCTL_\($0)?" } ?? ""))
-    warnings.append(near == nil ? warning.asNote : warning)
+    guard let meant = successor?.variable ?? near.map({ "ETCDCTL_\($0)" }) else {
+      return warnings.append(Warning("\(variable) is not a known environment variable").asNote)
+    }
+    let message =
+      successor == nil
+      ? "\(variable) is not a known environment variable; did you mean \(meant)?"
+      : "\(variable) is ignored unless ETCDCTL_API=2; use \(meant)"
+    if GlobalFlags.remote.contains(where: { $0.variable == meant }) {
+      mistypedClusterVariables.append(IgnoredVariable(message: message))
+    } else {
+      warnings.append(Warning(message))
+    }
   }
 }

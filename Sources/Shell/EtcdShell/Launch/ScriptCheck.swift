@@ -87,8 +87,7 @@ struct ScriptCheck {
     let placeholderWords = session.wordsUsingLetResults(in: line.statement)  // See `assignPlaceholder`.
     // Define the variable even if its `let` is invalid, so that later uses don't cause further errors.
     defer { session.assignPlaceholder(for: line) }
-    var mistakes: [any Error] = []
-    do { _ = try session.review(line) } catch { mistakes.append(error) }
+    var mistakes: [any Error] = line.mistake.map { [$0] } ?? []
     // Simulate even a refused command, so that it consumes its input lines and they aren't checked as commands.
     do {
       try await simulate(try line.command.get(), line.statement, usesPlaceholders: !placeholderWords.isEmpty)

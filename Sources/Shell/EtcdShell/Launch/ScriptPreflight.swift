@@ -2,9 +2,10 @@ import KeyCommands
 import ShellCore
 import ShellInput
 import ShellLanguage
+import ShellPrompt
 import ShellTerminal
 
-/// Finds the line at which a file of etcdctl commands would be refused, so that no shell script is run halfway.
+/// Finds the line at which a file would be refused, so that the script is not run halfway.
 ///
 /// Unlike `--check`, it runs automatically. So it reports only errors that are certain to occur, and stops checking at
 /// the first line whose effect it can't predict.
@@ -18,7 +19,9 @@ struct ScriptPreflight {
   private var mayBeInInputLines = false
   /// False after `cd`, which makes key names relative to a directory.
   private var isAtTopLevel: Bool
-  private var isInEtcdctlLine = false
+  private var kind = LineKind.own  // Of the line that is being checked.
+  /// False while the script's first statement is checked, which no line precedes.
+  private var hasEarlierLines = false
   private var isOver = false
   private var status = ExitStatus.success
 
@@ -26,8 +29,7 @@ struct ScriptPreflight {
     self.real = real
     isAtTopLevel = real.viewpoint.directory.isEmpty
     var settings = real.settings
-    // Don't enforce read-only mode, because the script may switch to a writable context.
-    settings.isReadOnly = false
+    settings.isReadOnly = false  // See `track`.
     settings.writes = settings.writes.isAtomic ? .atomic : .direct
     session = Session(
       node: Session.Node(
@@ -50,33 +52,54 @@ struct ScriptPreflight {
   private mutating func stop() { isOver = true }
 
   private mutating func read(_ original: ScriptReader) async {
-    guard let reader = original.makeCopy() else { return stop() }
+    guard !session.script.skippedSteps.writes(original.name), let reader = original.makeCopy() else { return stop() }
     var runbook = Runbook(in: session, for: original)  // Checks lines that were pasted from a shell script.
-    await original.lookForClientLines(session.table)
     reader.use(session.systemLineRule)
     session.push(session.input(of: reader))
     defer { session.pop() }
-    while !isOver, !Task.isCancelled {
+    // With `keep-going`, the script gets past any error.
+    while !isOver, !Task.isCancelled, !session.settings.keepsGoing {
       runbook.connected = isConnectionKnown ? real : nil
-      var first: Word?
+      var statement: Statement?
+      kind = .own
       do {
-        guard let statement = try await reader.nextStatement() else { return }
-        first = statement.words.first
-        try await check(statement, &runbook)
+        statement = try await reader.nextStatement()
+        guard let statement else { return }
+        try await check(statement, &runbook, reader)
+        hasEarlierLines = true
+        reader.takeBufferedLines(Self.isSimplePut)
       } catch {
-        if mayBeInInputLines || session.settings.keepsGoing { continue }  // The real run might get past this line.
-        report(ShellError(any: error), at: first, in: reader)
+        if mayBeInInputLines { continue }  // The real run might get past this line.
+        report(ShellError(any: error), in: statement, of: reader)
       }
     }
   }
 
-  private mutating func check(_ statement: Statement, _ runbook: inout Runbook) async throws {
+  /// True for `put KEY VALUE` without a flag or any special character. Most lines of a large file need no other check.
+  private static func isSimplePut(_ line: UnsafeRawBufferPointer) -> Bool {
+    let space = UInt8(ascii: " ")
+    guard line.starts(with: "put ".utf8), line.last != space else { return false }
+    var wordCount = 0
+    for index in 4..<line.count {
+      let byte = line[index]
+      let beginsWord = line[index - 1] == space
+      if beginsWord { wordCount += 1 }
+      switch Unicode.Scalar(byte) {
+      case "a"..."z", "A"..."Z", "0"..."9", "/", ".", "_", ":": break
+      case "-", " ": if beginsWord { return false }
+      default: return false
+      }
+    }
+    return wordCount == 2
+  }
+
+  private mutating func check(_ statement: Statement, _ runbook: inout Runbook, _ reader: ScriptReader) async throws {
     // Fast path: most lines are a plain `put` or `del`, which doesn't affect how later lines are checked.
     if case .success(let parsed)? = session.plainLine(statement)?.command, (try? checkOptions(of: parsed)) != nil {
       return
     }
     let (line, kind) = runbook.read(statement)
-    isInEtcdctlLine = kind.isForEtcdctl
+    self.kind = kind
     let isPastedClientLine = kind.pasted != nil  // Such as `etcdctl put a b`, whose keys `cd` doesn't affect.
     if isPastedClientLine { mayBeInInputLines = false }
     let usesResults = !session.wordsUsingLetResults(in: statement).isEmpty
@@ -89,10 +112,18 @@ struct ScriptPreflight {
     if usesResults, case .failure(let error) = line.command, !line.failsForAnyValues(with: error) { return stop() }
     guard try await runbook.admit(line, of: kind) else { return }
     do {
-      let parsed = try session.review(line)
+      let parsed = try line.validCommand()
       try Guards(of: session).checkForm(of: parsed, isCaptured: false)
+      if !usesResults, isPastedClientLine || isAtTopLevel {
+        try checkOptions(of: parsed)
+        if parsed.effects.writes { try Guards(of: session).checkKeys(of: parsed, mayWrite: true) }
+      }
+      if parsed.command === Command.txn, parsed.mayReadNextLines, !mayBeInInputLines {
+        return try await skipTransaction(in: reader)
+      }
+      // A command inside another one may be expected to fail, or may never run.
+      if parsed.layers.dropFirst().contains(where: changesHowLinesAreRead) { return stop() }
       for layer in parsed.layers { try await track(layer, isPasted: isPastedClientLine, usesResults: usesResults) }
-      if !usesResults, isPastedClientLine || isAtTopLevel { try checkOptions(of: parsed) }
     } catch {
       throw line.masked(error, in: session)
     }
@@ -102,6 +133,17 @@ struct ScriptPreflight {
   private func checkOptions(of parsed: CommandTable.Parsed) throws {
     try Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: session.etcd)
       .checkOptions()
+  }
+
+  /// Skips the three parts of a transaction, each of which ends with an empty line.
+  private func skipTransaction(in reader: ScriptReader) async throws {
+    for _ in 1...3 {
+      while let line = try await reader.nextLine(prompt: ""), !line.trimmed.isEmpty {}
+    }
+  }
+
+  private func changesHowLinesAreRead(_ parsed: CommandTable.Parsed) -> Bool {
+    parsed.effects.contains(.configures) || parsed.command === Command.source
   }
 
   /// Updates the simulated state with the command's effects on later lines.
@@ -118,8 +160,11 @@ struct ScriptPreflight {
     if command === Command.changeDirectory { isAtTopLevel = false }
     if command === Command.exit {
       stop()
-    } else if effects.contains(.configures), parsed.redirection == nil {
-      if usesResults { stop() } else { try await session.run(parsed) }
+    } else if effects.contains(.configures) {
+      guard !usesResults, parsed.redirection == nil, !mayBeInInputLines else { return stop() }
+      try await session.run(parsed)
+      // Don't enforce read-only mode, because a dry run or a writable context may lift it.
+      session.change { $0.isReadOnly = false }
     } else if command === Command.source {
       // Stop if the file's contents are unpredictable, as when an earlier line may write it.
       let skipped = session.script.skippedSteps
@@ -127,14 +172,20 @@ struct ScriptPreflight {
       guard !usesResults, !skipped.hasPrograms, !skipped.writes(file.text),
         let reader = try? session.reader(sourcing: file)
       else { return stop() }
+      await reader.lookForClientLines(session.table)
       await read(reader)
     }
     session.script.skippedSteps.add(parsed, session.variables)
   }
 
-  private mutating func report(_ error: ShellError, at first: Word?, in reader: ScriptReader) {
+  private mutating func report(_ error: ShellError, in statement: Statement?, of reader: ScriptReader) {
+    // The real run stops at its first statement before anything has happened, and reports the error itself.
+    guard hasEarlierLines else { return stop() }
+    var error = error
+    if let statement, kind.pasted == nil { error = session.addingScriptSpelling(of: statement, to: error) }
+    let first = statement?.words.first
     let place = "\(reader.name):\(error.line ?? first?.line ?? 1):\(error.column ?? first?.column ?? 1)"
-    real.console.writeErrorLine("\(place): \(real.describe(error, isEtcdctlLine: isInEtcdctlLine))")
+    real.console.writeErrorLine("\(place): \(real.describe(error, isEtcdctlLine: kind.isForEtcdctl))")
     real.script.lastFailure = error
     status = error.status
     stop()

@@ -1,6 +1,7 @@
 import EtcdAPI
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellTerminal
 
@@ -32,7 +33,7 @@ extension Shell {
     if let directory = start.directory, isNewDirectory, console.isTerminal || !start.isCopy {
       console.writeErrorLine("note: created a new data directory in \(directory)")
     }
-    if launch.nodeWarning == nil { launch.nodeWarning = launch.warningAboutConfigFile(of: local) }
+    if launch.nodeDoubt == nil { launch.nodeDoubt = launch.warningAboutConfigFile(of: local).map(NodeDoubt.warning) }
     if let notice = local.notice { console.writeErrorLine(notice) }
     var node = Session.Node(
       etcd: local.etcd, name: name, kind: launch.usesDefaultMemoryNode ? .memoryByDefault : start.nodeKind)
@@ -87,7 +88,7 @@ extension Launch {
       try Warning(message, remedy: remedy).asPossibleMistake.enforce(settings)  // For --warnings-as-errors=all.
       return requested
     }
-    if opensPrompt || command?.allEffects.contains(.judgesHealth) == true {
+    if opensPrompt || command.map({ $0.layers.contains(where: \.usesNode) && !$0.flags[DryRun.flag] }) == true {
       throw ShellError(
         message, remedy: "check the path; read-only commands and dry runs never create a data directory")
     }

@@ -191,7 +191,7 @@ public struct Shell: Sendable {
       credentials: launch.credentials, connection: launch.connection, findContext: Connection.findContext
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
-    session.script.nodeWarning = launch.nodeWarning
+    session.script.nodeDoubt = launch.nodeDoubt
     session.script.reviewer = FileReviewer()
     return session
   }
@@ -199,7 +199,7 @@ public struct Shell: Sendable {
   private func open(_ launch: inout Launch, _ console: Console) async throws -> Session.Node {
     switch launch.node {
     case .remote: return try launch.connection.open(console)
-    case .memory: return try await boot(launch.opensPrompt ? .growing : .empty, "memory", &launch, console)
+    case .memory: return try await boot(.growing, "memory", &launch, console)
     case .durable(let directory): return try await boot(.directory(directory), directory, &launch, console)
     case .cluster(let count, let directory):
       return try await boot(.cluster(nodeCount: count, directory: directory), directory ?? "memory", &launch, console)

@@ -166,13 +166,11 @@ private struct Transfer {
     guard segments.contains(where: { $0.elementsEqual(".".utf8) || $0.elementsEqual("..".utf8) }),
       !invocation.isGiven(Command.ifRevision)
     else { return }
-    try invocation.refuseIfTyped(
-      .badArguments(
-        "the dots in \(destinationWord.shown) would become part of a key's name",
-        cause: ". and .. refer to directories only at the start of a name, and only after you have used `cd`",
-        remedy:
-          "specify the destination directory with a trailing slash, or add --if-rev 0 to keep the dots in the name",
-        at: destinationWord))
+    throw .badArguments(
+      "the dots in \(destinationWord.shown) would become part of a key's name",
+      cause: ". and .. refer to directories only at the start of a name, and only after you have used `cd`",
+      remedy: "specify the destination directory with a trailing slash, or add --if-rev 0 to keep the dots in the name",
+      at: destinationWord)
   }
 
   private func refuseOverlap(_ old: Data, _ new: Data) throws(ShellError) {

@@ -9,7 +9,7 @@ import ShellOutput
 extension Command {
   package static let del = Command(
     "del", group: .keys, summary: "Deletes a key, or a range of keys",
-    parameters: [Parameter("key", .key, .changes), Parameter("range_end", .key, optional: true)],
+    parameters: [Parameter("key", .key, .changes).checkedAfterMiss, Parameter("range_end", .key, optional: true)],
     flags: DeleteFlags.all,
     details: """
       Deletes one key, or with --prefix all keys that begin with a prefix. At a terminal, del says what was deleted;
@@ -31,6 +31,7 @@ extension Command {
     if options.isRangeImplied { try invocation.warnOfImpliedRange() }
 
     guard let response = try await invocation.delete(request) else { return }
+    if response.deleted == 0 { try await invocation.refuseIfMissedKeys() }
 
     guard invocation.personReadsResults else { return try await invocation.show(.deleteRange(response)) }
     try await invocation.showForPerson(response, of: request.range)
@@ -44,7 +45,9 @@ extension Command {
   /// The operation for `--batch`; nil if the line has to run by itself.
   private static func batchedDelete(_ invocation: Invocation) throws -> RequestOp? {
     let request = try DeleteOptions(invocation).request(for: invocation)
-    guard request.rangeEnd.isEmpty, invocation.filter.isEmpty, !invocation.personReadsResults else { return nil }
+    guard request.rangeEnd.isEmpty, invocation.filter.isEmpty, !invocation.personReadsResults,
+      !invocation.mayMissKeys(at: 0)
+    else { return nil }
     return .with { $0.requestDeleteRange = request }
   }
 }

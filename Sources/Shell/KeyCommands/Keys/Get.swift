@@ -6,7 +6,9 @@ import ShellLanguage
 extension Command {
   package static let get = Command(
     "get", group: .keys, summary: "Reads a key, or a range of keys",
-    parameters: [Parameter("key", .key, .reads).triedAsTyped, Parameter("range_end", .key, optional: true)],
+    parameters: [
+      Parameter("key", .key, .reads).triedAsTyped.checkedAfterMiss, Parameter("range_end", .key, optional: true),
+    ],
     flags: GetFlags.all,
     details: """
       Prints each key on one line and its value on the next. Use --prefix to read all keys that begin with a prefix.
@@ -41,6 +43,7 @@ extension Command {
         try await invocation.retryAfterMiss()
         try await invocation.failIfKeyIsRequired(by: request, at: response.header.revision)
       }
+      try await invocation.refuseIfMissedKeys()
       if printer.form != .count { await invocation.hintAtEmptyRange(of: request, options.scope) }
     }
     try await printer.finish(with: response)

@@ -13,7 +13,7 @@ extension Invocation {
     let warning = Warning(
       "the new value of \(Quoting.quoted(key)) is that key's whole record in the session's format (\(flag))",
       remedy: "to change only the value, use `get KEY | PROGRAM | put KEY`, or run the script without \(flag)",
-      at: words.last, repetition: .limited)
+      at: words.last)
     // A YAML record can't be told from a document such as `version: 1` for the key `version`, so it stops no script.
     if format == .yaml { return session.note(warning) }
     try session.warnUnlessEtcdctl(warning)

@@ -186,7 +186,7 @@ struct Comparer {
     try explainMissing(responses[0].count == 0 ? old.key : new.key, as: "there are no keys under")
   }
 
-  /// Tells the user that a side doesn't exist. At the prompt, fails and suggests `--with` if it names a local file.
+  /// Tells the user that a side doesn't exist. Throws if its name was probably meant as a local file or a time.
   func explainMissing(_ name: Data, as problem: String) throws(ShellError) {
     let text = "\(problem) \(Quoting.name(name))"
     let directory = invocation.viewpoint.directory
@@ -194,9 +194,13 @@ struct Comparer {
     if typed.last == DirectoryPath.separator { typed = typed.dropLast() }
     let path = String(decoding: typed, as: UTF8.self)
     let isLocalFile = PeekedFile.exists(path) && !PeekedFile.exists(path + "/.")  // Only a directory contains ".".
-    if isLocalFile {
-      try invocation.refuseIfTyped(
-        .badArguments(text, remedy: "to compare with the local file, use `--with \(Quoting.name(typed))`"))
+    if invocation.session.mode != .oneShot {
+      if isLocalFile {
+        throw .badArguments(text, remedy: "to compare with the local file, use `--with \(Quoting.name(typed))`")
+      }
+      if TypedRevision(Array(typed), withTimes: true) != nil, TypedRevision(Array(typed)) == nil {
+        throw .badArguments(text, remedy: "only the prompt knows the times of revisions; use a revision number")
+      }
     }
     invocation.note(text)
   }
@@ -212,10 +216,9 @@ struct Comparer {
         if sides.isEmpty { sides.append((key, invocation.viewpoint.revision)) }
         let (other, revision) = try await invocation.keyAtRevision(word, of: invocation.command.parameters[1])
         if other.isEmpty, revision != nil {  // A word such as `@3`.
-          try invocation.refuseIfTyped(
-            .badArguments(
-              "\(word.shown) has no key before its revision", remedy: "write the revision without the @",
-              run: invocation.correctedLines(replacing: [index: Data(word.bytes.dropFirst())]), at: word))
+          throw ShellError.badArguments(
+            "\(word.shown) has no key before its revision", remedy: "write the revision without the @",
+            run: invocation.correctedLines(replacing: [index: Data(word.bytes.dropFirst())]), at: word)
         }
         let otherKey = invocation[Scope.directory] ? DirectoryPath.prefix(of: other) : other
         sides.append((otherKey, revision ?? invocation.viewpoint.revision))

@@ -65,7 +65,7 @@ extension Command {
           return ShellError("\(head): \(text)", cause: found, status: ExitStatus.conditionFailed, at: words.first)
         }
         if comparisons.isEmpty { return nil }
-        return try await invocation.firstUnmet(of: comparisons).map { index, found in
+        return try await invocation.firstUnmet(of: comparisons, refusesMisorder: true).map { index, found in
           comparisons[index].failure(head, cause: found, under: invocation.secretPolicy, at: keyParts[index].first)
         }
       } catch let error as EtcdError where error.isUnavailableOrTimeout && limit > .zero {
@@ -130,8 +130,10 @@ extension Command {
 
 extension Invocation {
   /// Finds the first comparison that doesn't hold at `revision` (by default the session's), and describes its key.
+  ///
+  /// - Parameter refusesMisorder: true to throw if two numbers sort differently as bytes, which etcd compares.
   func firstUnmet(
-    of comparisons: [Comparison], at revision: Int64? = nil
+    of comparisons: [Comparison], at revision: Int64? = nil, refusesMisorder: Bool = false
   ) async throws -> (index: Int, found: String)? {
     let found = try await etcd.ranges(
       comparisons.map { comparison in
@@ -141,8 +143,10 @@ extension Invocation {
         }
       }
     ).map(\.kvs.first)
-    for (comparison, kv) in zip(comparisons, found) where comparison.misordersNumbers(in: kv) {
-      try warn("\(comparison.text(under: secretPolicy)) compares bytes; use `assert number(KEY)` to compare numbers")
+    for (comparison, kv) in zip(comparisons, found) where refusesMisorder && comparison.misordersNumbers(in: kv) {
+      throw ShellError.badArguments(
+        "\(comparison.text(under: secretPolicy)) compares bytes, which sort these numbers in another order",
+        remedy: "use `number(KEY)` to compare numbers; to compare bytes, use `txn if … then … else fail`")
     }
     guard let index = comparisons.indices.first(where: { !comparisons[$0].holds(for: found[$0]) }) else { return nil }
     return (index, comparisons[index].fact(about: found[index], under: secretPolicy))

@@ -42,7 +42,22 @@ package struct Comparison {
       throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
     }
     invocation.noteLiteralQuotes(in: words)
+    if let key = keyAsTyped(in: words[words.startIndex]) { try await invocation.refuseSeveralKeys(inComparison: key) }
     try await invocation.checkSlash(of: compare.key, inComparison: words[words.startIndex])
+  }
+
+  /// The key with its unquoted wildcards and final slash; nil if the name has quotes, or neither of the two.
+  private func keyAsTyped(in word: Word) -> Word? {
+    guard word.hasActiveWildcard || compare.key.last == DirectoryPath.separator, !word.isFromCommandLine,
+      word.quotedSource?.prefix(while: { $0 != UInt8(ascii: ")") }).contains(where: "'\"\\".utf8.contains) != true,
+      let end = word.bytes.firstIndex(of: UInt8(ascii: ")"))
+    else { return nil }
+    var key = word
+    key.rewrite(to: Array(word.bytes[..<end]))
+    let endsInVariable = key.valueParts.contains { $0.contains(end - 1) }
+    key.rewrite(to: Array(compare.key))
+    key.endsBare = !endsInVariable
+    return key
   }
 
   func holds(for found: KeyValue?) -> Bool { isNumeric ? holdsForNumbers(found) ?? false : compare.holds(for: found) }
@@ -128,7 +143,7 @@ package struct Comparison {
 
   /// Reads a comparison in etcdctl's quoted form. `fill` replaces the variables in the key and the value.
   static func parse(
-    _ line: [UInt8], filling fill: (Word) throws(ShellError) -> Word = { $0 }
+    _ line: [UInt8], takesVariables: Bool = false, filling fill: (Word) throws(ShellError) -> Word = { $0 }
   ) throws(ShellError) -> Compare {
     let bytes = Array(line.trimmed)
     let line = String(decoding: bytes, as: UTF8.self)
@@ -142,9 +157,7 @@ package struct Comparison {
       bytes[position...].firstIndex { !RequestLine.isBlank($0) } ?? bytes.count
     }
     func string(at start: Int) throws(ShellError) -> ([UInt8], end: Int) {
-      let (text, end) = try GoString.parse(bytes, from: start)
-      var word = Word(text, column: start + 1, origin: .quoted)
-      if bytes[start..<end].contains(UInt8(ascii: "$")) { word.template = .text }  // It may contain variables.
+      let (word, end) = try GoString.word(in: bytes, from: start, takesVariables: takesVariables)
       return (try fill(word).bytes, end)
     }
     var position = skipBlanks(parenthesis + 1)

@@ -141,8 +141,8 @@ struct TransactionReader {
   /// The first parse error. It is thrown after all parts are read, so that the remaining lines don't run as commands.
   private(set) var failure: ShellError?
 
-  /// True if `$NAME` in the lines may be a variable, which only strict mode expands. That holds for typed lines, a
-  /// script's lines and a strict-mode here-document, but not for a data file or after `<<'EOF'`.
+  /// True if `$NAME` in the lines is a variable. That holds for typed lines, a script's lines and a here-document, but
+  /// not for a data file or after `<<'EOF'`.
   private let takesVariables: Bool
 
   /// - Parameter document: the here-document with the lines; nil if they follow the command.
@@ -151,17 +151,18 @@ struct TransactionReader {
     self.invocation = invocation
     if let document {
       input = ScriptReader(name: "here-document", text: document.bytes, line: document.line + 1)
-      takesVariables = document.template != nil && session.settings.isStrict
+      takesVariables = document.template != nil
     } else {
       input = session.input
       takesVariables = input.scriptName != nil || (input.person != nil && input.isTyped)
     }
   }
 
-  func filled(_ word: Word) throws(ShellError) -> Word {
+  /// - Parameter request: the words before this one.
+  private func filled(_ word: Word, after request: [Word]) throws(ShellError) -> Word {
     var word = word
     word.line = input.lineNumber
-    return takesVariables ? try invocation.session.expandingVariables(in: word) : word
+    return try invocation.session.expandingVariables(in: word, after: request)
   }
 
   /// Throws if anything but comments follows the third part, because it would never run.
@@ -233,9 +234,9 @@ struct TransactionReader {
   }
 
   func comparison(_ line: [UInt8]) throws(ShellError) -> Compare {
-    var words: [Word] = []
-    let typed = try Comparison.parse(line) { word throws(ShellError) in
-      let expanded = try filled(word)
+    var words = [Word("put")]  // The key and the value are as secret as those of a `put`.
+    let typed = try Comparison.parse(line, takesVariables: takesVariables) { word throws(ShellError) in
+      let expanded = try filled(word, after: words)
       words.append(expanded)
       return expanded
     }
@@ -247,7 +248,10 @@ struct TransactionReader {
   }
 
   func request(_ line: [UInt8]) async throws -> RequestOp {
-    let words = try RequestLine(line).words().map(filled)
+    var words: [Word] = []
+    for word in try RequestLine(line, takesVariables: takesVariables).words() {
+      words.append(try filled(word, after: words))
+    }
     do {
       return try await request(words, in: String(decoding: line.trimmed, as: UTF8.self))
     } catch {

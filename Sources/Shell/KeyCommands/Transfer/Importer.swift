@@ -38,10 +38,8 @@ struct Importer {
     layout = options.layout
     prunes = options.prunes
     limit = options.limit
-    // Refuse an empty --into, because it may come from an unset variable. For scripts, `Guards` makes this check.
-    let session = invocation.session
-    let refusesEmptyTarget = session.isTypedAtPrompt || (session.settings.isStrict && session.mode == .oneShot)
-    if refusesEmptyTarget, renaming.isNone, let word = invocation.word(of: KeyFileFlags.into) {
+    // Refuse an empty --into, because it may come from an unset variable.
+    if renaming.isNone, let word = invocation.word(of: KeyFileFlags.into) {
       throw .badArguments(
         "--into is empty", cause: "the keys would keep their original names, and could overwrite existing keys",
         remedy: "give --into a directory such as /restored, or omit --into to keep the original key names", at: word)

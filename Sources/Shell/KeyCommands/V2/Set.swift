@@ -118,18 +118,17 @@ private struct V2Writer {
   private var keyWord: Word { invocation.words[0] }
   private var valueWord: Word { invocation.words[1] }
 
-  /// Refuses a typed `set readonly on`, which would look like it changed the setting but would only write a key.
+  /// Refuses `set readonly on`, which would look like it changed the setting but would only write a key.
   func refuseSettingNameAsKey() throws(ShellError) {
+    guard invocation.session.mode != .oneShot else { return }  // A single command has no settings to change.
     for setting in Setting.all
     where keyWord.bytes == invocation.viewpoint.key(Array(setting.name.utf8))
       && setting.values.contains(valueWord.text)
     {
-      try invocation.refuseIfTyped(
-        .badArguments(
-          "`set` writes keys, but \(setting.name) is the name of a setting",
-          remedy: "use `put` to write a key with this name, or `:set` to change the setting",
-          run: [":set \(setting.name) \(valueWord.text)"],
-          at: keyWord))
+      throw .badArguments(
+        "`set` writes keys, but \(setting.name) is the name of a setting",
+        remedy: "use `put` to write a key with this name, or `:set` to change the setting",
+        run: [":set \(setting.name) \(valueWord.text)"], at: keyWord)
     }
   }
 

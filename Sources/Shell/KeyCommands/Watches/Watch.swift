@@ -89,8 +89,7 @@ extension Invocation {
   }
 
   fileprivate func hintIfNoKeyIsWatched(by request: WatchCreateRequest) async {
-    // Skip the hint for `watch DIR/` in a script, where etch has already said that only one key is watched.
-    guard personReadsResults, !waitsForLiteralDirectory else { return }
+    guard personReadsResults else { return }
     if request.rangeEnd.isEmpty { return await hintAtDirectory(request.key) }
     guard isPattern(at: 0) else { return }
     var names = scan(request.range, keysOnly: true)

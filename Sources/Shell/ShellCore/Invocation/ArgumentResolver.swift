@@ -152,7 +152,7 @@ extension Invocation {
   }
 
   var mayHavePatterns: Bool {
-    expandsPatterns || words.prefix(2).contains(where: \.hasActiveWildcard) || waitsForLiteralDirectory
+    expandsPatterns || mayMissKeys(at: 0) || mayMissKeys(at: 1)
   }
 
   /// Resolves the arguments and runs the command. If the command throws ``Retry``, runs it with the corrected name.

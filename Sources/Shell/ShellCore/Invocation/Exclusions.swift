@@ -95,7 +95,7 @@ extension Invocation {
         let cause = "it does not protect \(Quoting.quoted(key))"
         if isMistake {
           let remedy = "correct the pattern; omit it only if no key needs its protection"
-          try session.warn(Warning(message, cause: cause, remedy: remedy, refusal: .strictOrTyped))
+          throw ShellError.badArguments(message, cause: cause, remedy: remedy)
         } else {
           try session.notePossibleMistake(Warning(message, cause: cause))
         }

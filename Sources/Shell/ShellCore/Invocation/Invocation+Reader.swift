@@ -62,7 +62,4 @@ extension Invocation {
     let line = sign + Quoting.pastable(bytes)
     console.writeRaw((style.map { terminalStyle.paint(line, $0) } ?? line) + "\n")
   }
-
-  /// Throws `error` only if the line was typed at the prompt. A script may use the same line on purpose.
-  package func refuseIfTyped(_ error: ShellError) throws(ShellError) { if session.isTypedAtPrompt { throw error } }
 }

@@ -22,28 +22,20 @@ extension Invocation {
       let parameter = command.parameter(at: index)
       let isRevision = parameter.kind == .revision && TypedRevision(words[index].bytes, withTimes: true) != nil
       guard parameter.isKey || [.directory, .revision].contains(parameter.kind), !isRevision else { continue }
-      invocation = try await invocation.resolvingTypedKey(
-        at: index, for: parameter.use, isTriedAsTyped: parameter.isTriedAsTyped && !isNested)
+      invocation = try await invocation.resolvingTypedKey(at: index, for: parameter.use, isNested: isNested)
     }
     return invocation
   }
 
   /// Resolves one key argument. Commands call this directly if they only learn at run time which argument is a key.
-  package func resolvingTypedKey(at index: Int, for use: Parameter.KeyUse, isTriedAsTyped: Bool = false) async throws
+  package func resolvingTypedKey(at index: Int, for use: Parameter.KeyUse, isNested: Bool = false) async throws
     -> Invocation
   {
     guard use != .literal, index < words.count, !words[index].bytes.isEmpty else { return self }
-    guard expandsPatterns else {  // The name is literal, so only point out a likely mistake.
-      if words[index].hasActiveWildcard, !context.isForEtcdctl {
-        try await noteLiteralWildcard(at: index, for: use)
-      } else if waitsForLiteralDirectory {
-        await noteLiteralDirectory()
-      }
-      return self
-    }
+    try await refuseIfNameMissesKeys(at: index, for: use, isNested: isNested)
+    guard expandsPatterns else { return self }
     let word = words[index]
     let parameter = command.parameter(at: index)
-    let endsInUnquotedSlash = word.endsBare && word.bytes.last == DirectoryPath.separator
     let onlyReads = use == .reads || use == .readsOne
     // If `let` captures the result, don't correct the name or read it as a directory: later lines expect the exact key.
     let needsExactKey = onlyReads && console.result != nil
@@ -52,13 +44,13 @@ extension Invocation {
       try checkPattern(word, for: use)
       invocation.usePattern(at: index)
       if session.isTypedAtPrompt { await informOfKey(namedLikePattern: word, as: parameter) }
-    } else if use == .names, session.isTypedAtPrompt, endsInUnquotedSlash {  // An exact name, such as a lock's.
+    } else if use == .names, session.isTypedAtPrompt, word.endsInUnquotedSlash {  // Such as a lock's name.
       try explainFinalSlash(of: word, as: parameter)
     } else if use == .reads, parameter.isKey, !parameter.isPrefix, !flags[Scope.prefix], !needsExactKey {
-      if endsInUnquotedSlash { invocation.flags.switchOn(Scope.directory.flag, word: word) }  // As if with `-r`.
+      if word.endsInUnquotedSlash { invocation.flags.switchOn(Scope.directory.flag, word: word) }  // As if with `-r`.
     }
     if session.isTypedAtPrompt, word.isBare, !needsExactKey {
-      if isTriedAsTyped {
+      if parameter.isTriedAsTyped, !isNested {
         invocation.isFirstNameUnchecked = true
       } else if onlyReads {
         invocation = try await invocation.correctingNameForRead(at: index) ?? invocation
@@ -95,7 +87,7 @@ extension Invocation {
     }
   }
 
-  private func patternText(at index: Int) -> [UInt8] {
+  func patternText(at index: Int) -> [UInt8] {
     let word = words[index]
     guard command.parameter(at: index).isPattern, word.valueParts.isEmpty else { return word.patternText }
     // A pattern parameter keeps its wildcards even in quotes, so escape only the current directory before it.
@@ -106,9 +98,7 @@ extension Invocation {
   private func checkPattern(_ word: Word, for use: Parameter.KeyUse) throws(ShellError) {
     guard [.reads, .readsOne, .changes].contains(use) else {
       let names = command.flags.hasScope(Scope.prefix.flag) ? "one key, or a prefix with --prefix" : "one key"
-      throw .badArguments(
-        "\(command.name) does not expand the pattern \(word.shown)",
-        remedy: "name \(names); to use this text as a name, quote it", at: word)
+      throw .unexpandedPattern(word, in: command, taking: names)
     }
     if word.text.contains("**/") {
       try session.notePossibleMistake(Warning("** matches only one path segment, like *", at: word))
@@ -151,43 +141,18 @@ extension Invocation {
     words[index].rewrite(to: Array(match.last == DirectoryPath.separator ? match.dropLast() : match))
   }
 
-  /// Prints a note if a script's wildcard, which the prompt would expand, is taken literally and selects no key.
-  private func noteLiteralWildcard(at index: Int, for use: Parameter.KeyUse) async throws(ShellError) {
-    let word = words[index]
-    let parameter = command.parameter(at: index)
-    guard [.reads, .readsOne, .changes].contains(use), !parameter.isPattern,
-      KeyPattern(wholeKey: word.patternText).hasWildcards,
-      await exists(word.data, as: parameter, at: viewpoint.revision) == false
-    else { return }
-    try session.notePossibleMistake(
-      Warning(
-        "\(word.shown) selects no key, because a script takes wildcards literally",
-        remedy: "add `:set patterns on` to expand them as the prompt does, or quote the name", at: word,
-        repetition: .once))
-  }
-
-  /// True for a script's `watch /app/`, which watches only that key, although the prompt would watch the directory.
-  package var waitsForLiteralDirectory: Bool {
-    guard !command.effects.isDisjoint(with: Session.waitingEffects), words.count == 1 else { return false }
-    let parameter = command.parameter(at: 0)
-    let endsInSlash = words[0].endsBare && words[0].bytes.last == DirectoryPath.separator
-    let readsKey = parameter.kind == .key && !parameter.isPrefix && parameter.use == .reads
-    guard endsInSlash, readsKey, !flags[Scope.prefix], !flags[Scope.directory] else { return false }
-    return session.mode != .oneShot && !expandsPatterns && !context.isForEtcdctl
-  }
-
-  private func noteLiteralDirectory() async {
-    guard await exists(words[0].data, as: command.parameter(at: 0), at: 0) == false else { return }
-    session.note(
-      Warning(
-        "\(words[0].shown) selects no key, because a script takes the final slash literally",
-        remedy: "add --prefix for the keys in that directory, or quote the name", at: words[0], repetition: .once))
-  }
-
   package func noMatch(for word: Word) -> ShellError {
     // Advise quoting only in scripts, because at the prompt `informOfKey(namedLikePattern:as:)` has already done so.
     let mayBeName = !session.isTypedAtPrompt && word.hasActiveWildcard && word.bytes.contains(UInt8(ascii: "["))
     let remedy = mayBeName ? "if this is a key's name, quote it" : nil
     return ShellError("no keys match \(word.shown)", remedy: remedy, status: ExitStatus.conditionFailed, at: word)
+  }
+}
+
+extension ShellError {
+  static func unexpandedPattern(_ word: Word, in command: Command, taking names: String) -> ShellError {
+    .badArguments(
+      "\(command.name) does not expand the pattern \(word.shown)",
+      remedy: "name \(names); to use this text as a name, quote it", at: word)
   }
 }

@@ -6,10 +6,10 @@ extension CommandTable {
 
   /// The rule that makes `!` start a system shell line wherever a command can begin.
   package func systemLineRule(_ settings: Settings = Settings()) -> SystemLineRule {
-    SystemLineRule { [self] words in meaningOfExclamationMark(after: words, settings, Variables()) }
+    SystemLineRule { [self] words in meaningOfExclamationMark(after: words, settings, nil) }
   }
 
-  fileprivate func meaningOfExclamationMark(after words: [Word], _ settings: Settings, _ variables: Variables)
+  fileprivate func meaningOfExclamationMark(after words: [Word], _ settings: Settings, _ variables: Variables?)
     -> SystemLineRule.Meaning
   {
     guard words.count <= Self.wrapperWordLimit,

@@ -1,7 +1,7 @@
 import ShellFlags
 import ShellLanguage
 
-/// A parsed statement. Running it, `--check`, `--batch`, the warnings and the highlighter all use this value.
+/// A parsed statement. Running it, `--check`, `--batch` and the highlighter all use this value.
 ///
 ///     time let n = ll /app/$env | wc -l        with `alias ll ls -l` and env=prod
 ///
@@ -17,21 +17,25 @@ package struct Line: Sendable {
   package let tailWordCount: Int
   /// The variable that the line sets, even if its command has an error.
   package let assignedName: String?
-  package let warnings: [Warning]
-  /// Messages that only inform.
-  let notes: [Warning]
-  /// The word with the `&&`, `||` or `|` for which the line is refused; otherwise nil.
-  let refusedOperator: Word?
+  /// The error for the first word that a Unix shell would read as syntax. ``command`` has taken that word as text, so
+  /// that the command's other words and its input can still be found.
+  package let mistake: ShellError?
+  /// The word with the operator or the final backslash for which the line is refused; otherwise nil.
+  package let refusedOperator: Word?
   private let isVariableMissing: Bool
   /// The words with the alias and the variables replaced, as far as they were read.
   let words: [Word]
 
-  /// Parses a statement. If `variables` are not in use, a `$` is an ordinary character.
+  /// - Parameters:
+  ///   - variables: nil if they are not known, which leaves each `$NAME` as it is.
+  ///   - isTyped: true if a person has typed the statement at the prompt.
   package init(
-    _ statement: Statement, _ table: CommandTable, _ settings: Settings, _ variables: Variables = Variables()
+    _ statement: Statement, _ table: CommandTable, _ settings: Settings, _ variables: Variables? = nil,
+    isTyped: Bool = false
   ) {
-    var reader = LineReader(statement, table, settings, variables)
+    var reader = LineReader(statement, table, settings, variables, isTyped: isTyped)
     do throws(ShellError) {
+      try reader.refuseSpaceAfterBackslash()
       var parsed = try reader.command(from: 0)
       parsed.isBackground = statement.isBackground
       command = .success(parsed)
@@ -44,8 +48,7 @@ package struct Line: Sendable {
     self.statement = statement
     isVariableMissing = reader.isVariableMissing
     assignedName = reader.assignedName
-    warnings = reader.warnings
-    notes = reader.notes
+    mistake = reader.mistake
     refusedOperator = reader.refusedOperator
     words = reader.words
   }
@@ -63,8 +66,7 @@ package struct Line: Sendable {
     self.words = words
     tailWordCount = 0
     assignedName = nil
-    warnings = []
-    notes = []
+    mistake = nil
     refusedOperator = nil
     isVariableMissing = false
   }
@@ -82,8 +84,7 @@ package struct Line: Sendable {
     words = whole.words
     tailWordCount = whole.tailWordCount
     assignedName = nil
-    warnings = source.warnings + put.warnings
-    notes = source.notes + put.notes
+    mistake = source.mistake ?? put.mistake
     refusedOperator = put.refusedOperator ?? source.refusedOperator
     isVariableMissing = put.isVariableMissing
   }
@@ -99,9 +100,10 @@ package struct Line: Sendable {
     return line
   }
 
-  /// True if the line has an error, or a warning that stops it when a person types it.
-  package var isRejectedAtPrompt: Bool {
-    (try? command.get()) == nil || warnings.contains { $0.refusal == .strictOrTyped }
+  /// The command to run. Throws if the line must not run.
+  package func validCommand() throws(ShellError) -> CommandTable.Parsed {
+    if let mistake { throw mistake }
+    return try command.get()
   }
 
   /// True if a Unix shell would take the next line for the rest of this one.
@@ -110,10 +112,8 @@ package struct Line: Sendable {
     return refusedOperator.hasPosition(of: last) || statement.trailingOperator != nil
   }
 
-  /// True if the error doesn't depend on any variable's value: it comes from an unset variable or a syntax warning.
-  package func failsForAnyValues(with error: ShellError) -> Bool {
-    isVariableMissing || warnings.contains { $0.problem == error }
-  }
+  /// True if the error doesn't depend on any variable's value: it comes from an unset variable or from shell syntax.
+  package func failsForAnyValues(with error: ShellError) -> Bool { isVariableMissing || mistake == error }
 
   /// Returns the error with any secrets from this line masked.
   package func masked(_ error: any Error, in session: Session) -> any Error {
@@ -147,8 +147,8 @@ extension CommandTable.Parsed {
 extension Word {
   /// True if the word has no variable, and nothing that looks like a shell operator.
   fileprivate var isPlain: Bool {
-    if mayHaveVariables || attachedOperator != nil { return false }
-    guard endsBare, let last = bytes.last else { return true }
+    if mayHaveVariables || mayBeShellSyntax { return false }
+    guard endsBare, let last = bytes.last else { return !endsInEscapedBlank }
     return !";&|<>".utf8.contains(last)
   }
 }

@@ -4,42 +4,45 @@ import ShellLanguage
 // `&&`, `||` and `;` separate commands in a Unix shell, but not in a script. A line in which they were meant that way
 // must not run in part and then succeed.
 extension LineReader {
-  /// Throws if the command can't take a separator that it was given. Adds a note if it takes one as text.
-  mutating func checkSeparators(in parsed: CommandTable.Parsed) throws(ShellError) {
+  /// Throws if the command would take a separator as text.
+  ///
+  /// - Parameter ownWords: the command's name, flags and arguments.
+  mutating func checkSeparators(in parsed: CommandTable.Parsed, _ ownWords: ArraySlice<Word>) throws(ShellError) {
+    if parsed.command.syntax == .definition { return }  // An alias is checked when it is used.
     try refuseTrailingOperator(after: parsed)
     try refuseUnfinishedSystemLine(in: parsed)
-    // A transaction has its own use for `;`, and an alias is checked when it is used.
-    guard parsed.command.syntax != .requests, parsed.command.syntax != .definition else { return }
-    let programStart = parsed.startOfProgram ?? parsed.words.count
-    for (index, word) in parsed.words.enumerated() where word.separatesCommands {
-      let next = parsed.words.dropFirst(index + 1).first
-      let command = next.flatMap { $0.isBare && isCommand($0.text) ? $0 : nil }
-      if index >= programStart, !word.endsInSemicolon {
-        try checkProgramArgument(word, before: next, command: command, of: parsed)
-      } else if let command, notes.isEmpty {
-        let separator = word.endsInSemicolon ? ";" : word.text
-        let mayLoseCondition = separator == "&&" && settings.keepsGoing
-        notes.append(
-          Warning(
-            "\(separator) is treated as text here, so `\(command.text)` does not run as a command",
-            remedy: mayLoseCondition
-              ? ShellError.remedyForConditionWhenKeepingGoing : parsed.remedy(forSeparator: separator), at: word))
-      }
+    if parsed.command.syntax == .requests { return }  // A transaction has its own use for `;`.
+    let programWords = parsed.words.dropFirst(parsed.startOfProgram ?? parsed.words.count)
+    for (word, next) in zip(ownWords, ownWords.dropFirst()) where word.separatesCommands {
+      let isForProgram = programWords.contains(word)
+      let precedesCommand = next.isBare && (table.beginsCommand(next.text) || settings.aliases[next.text] != nil)
+      // A semicolon is also punctuation, as in `echo done; next step`.
+      guard word.joinsCommands || word.isKeyword(";") || isForProgram || precedesCommand else { continue }
+      let separator = word.endsInSemicolon ? ";" : word.text
+      refusedOperator = word
+      // A line after a watch would never run.
+      let mayBeSplit = !isForProgram || (precedesCommand && !parsed.effects.contains(.keepsRunning))
+      throw .badArguments(
+        isForProgram
+          ? "\(separator) would be passed to the program as an argument"
+          : "\(separator) would be an argument of \(parsed.command.name), and not the end of the command",
+        remedy: mayBeSplit
+          ? parsed.remedy(forSeparator: separator)
+          : "to combine programs, use `-- sh -c 'A \(separator) B'`; to pass `\(separator)` on, quote it",
+        at: word)
     }
   }
 
-  private func isCommand(_ name: String) -> Bool { table.beginsCommand(name) || settings.aliases[name] != nil }
-
+  /// Without this, `get /a &&` would succeed with `&&` as the end of a range, and the next line would always run.
   private mutating func refuseTrailingOperator(after parsed: CommandTable.Parsed) throws(ShellError) {
     let last = words[words.count - 1]
-    guard last.joinsCommands, parsed.redirection != nil || !table.takesAsText(last, in: parsed) else { return }
-    // Drop the warning that the operator is treated as text, which would contradict the error.
-    warnings.removeAll { $0.problem.line == last.line && $0.problem.column == last.column }
+    guard last.joinsCommands else { return }
+    if mistake?.line == last.line, mistake?.column == last.column { mistake = nil }  // This error says more.
     refusedOperator = last
     let remedy =
       last.sign == .pipe
-      ? "write the whole pipeline on one line; if `|` is meant as a name, quote it"
-      : parsed.remedy(forSeparator: last.text, quotedAs: "a name")
+      ? "write the whole pipeline on one line; if `|` is meant as text, quote it"
+      : parsed.remedy(forSeparator: last.text)
     throw .badArguments("a line cannot end with \(last.text)", remedy: remedy, at: last)
   }
 
@@ -52,36 +55,22 @@ extension LineReader {
       remedy: "if the next line is for the system shell too, end this line with `\(sign) \\`", at: words.last)
   }
 
-  /// Checks an `&&` or `||` that a program would receive. That is intended in `lock NAME -- ssh HOST a && b`.
-  ///
-  /// - Parameter command: the `next` word, if it names an etch command.
-  private mutating func checkProgramArgument(
-    _ word: Word, before next: Word?, command: Word?, of parsed: CommandTable.Parsed
-  ) throws(ShellError) {
-    let message = "\(word.text) is passed to the program as an argument"
-    let shell = "to combine programs, use `-- sh -c 'A \(word.text) B'`"
-    // The prompt reads on after a final operator, so that the next line of a paste doesn't run by itself.
-    let isLast = next.map { statement.isJoined && $0.line > word.line } ?? true
-    let isOnlyInEtch =
-      command.map { !variables.findsProgramOrBuiltin($0.text) } ?? false
-    guard isLast || isOnlyInEtch else {
-      if notes.isEmpty { notes.append(Warning(message, remedy: "\(shell); to silence this note, quote it", at: word)) }
-      return
-    }
-    refusedOperator = word
-    // A line after a watch would never run.
-    let mayBeSplit = isOnlyInEtch && !parsed.effects.contains(.keepsRunning)
+  /// Throws if a space follows the backslash that was to continue the line. The line would run without its second half.
+  mutating func refuseSpaceAfterBackslash() throws(ShellError) {
+    guard let last = words.last, last.origin == .quoted, !statement.isBackground else { return }
+    let isSystemLine = last.quotedSource == nil && words.dropLast().last?.isKeyword("!") == true
+    guard isSystemLine ? last.endsInEscapedBlankForSystemShell : last.endsInEscapedBlank else { return }
+    refusedOperator = last
     throw .badArguments(
-      "\(word.text) would be passed to the program as an argument",
-      remedy: mayBeSplit ? parsed.remedy(forSeparator: word.text) : "\(shell); to pass `\(word.text)` on, quote it",
-      at: word)
+      "a space follows the backslash at the end of the line, so the command would not continue on the next line",
+      remedy: "remove the space; if the argument ends with a space, quote it", at: last)
   }
 }
 
 extension CommandTable.Parsed {
   /// How a script can get the effect of `&&`, `||`, `;` or `&` after this command.
-  func remedy(forSeparator separator: String, quotedAs meaning: String = "text") -> String {
-    let quoting = "if `\(separator)` is meant as \(meaning), quote it"
+  func remedy(forSeparator separator: String) -> String {
+    let quoting = "if `\(separator)` is meant as text, quote it"
     // On its own line, the command after `||` would run after a success, and not after a failure.
     guard separator == "||" else { return "write each command on its own line; \(quoting)" }
     let alternative =
@@ -109,4 +98,15 @@ extension ShellError {
 extension Word {
   /// True for an unquoted `&&` or `||`, and for a word that ends in an unquoted `;`.
   fileprivate var separatesCommands: Bool { endsInSemicolon || (joinsCommands && sign == nil) }
+
+  /// True if the word was typed with a backslash and a space or tab at its end.
+  var endsInEscapedBlank: Bool {
+    guard let last = bytes.last, RequestLine.isBlank(last), origin != .hereDocument else { return false }
+    return quotedSource?.last == last
+  }
+
+  fileprivate var endsInEscapedBlankForSystemShell: Bool {
+    guard let last = bytes.last, RequestLine.isBlank(last) else { return false }
+    return SystemLineScanner(bytes.trimmed).isEscaping
+  }
 }

@@ -7,7 +7,8 @@ import ShellLanguage
 struct LineReader {
   let table: CommandTable
   let settings: Settings
-  private(set) var variables: Variables
+  /// Nil if the variables are not known, so that each `$NAME` stays as it is.
+  let expander: VariableExpander?
   let statement: Statement
   private(set) var words: [Word]
   /// The number of leading words whose variables have been replaced.
@@ -16,8 +17,7 @@ struct LineReader {
   private(set) var tailWordCount: Int?  // The number of words from the operator on; nil until it is known.
   private(set) var assignedName: String?
   private(set) var isVariableMissing = false
-  var warnings: [Warning] = []
-  var notes: [Warning] = []
+  var mistake: ShellError?  // See `Line.mistake`.
   var refusedOperator: Word?
 
   /// Wrappers are parsed recursively, so unlimited nesting could overflow the stack.
@@ -25,13 +25,14 @@ struct LineReader {
   /// The number of words between `let` and its command: `NAME` and `=`.
   static let assignmentWordCount = 2
 
-  init(_ statement: Statement, _ table: CommandTable, _ settings: Settings, _ variables: Variables) {
+  init(
+    _ statement: Statement, _ table: CommandTable, _ settings: Settings, _ variables: Variables?, isTyped: Bool = false
+  ) {
     self.statement = statement
     self.table = table
     self.settings = settings
-    self.variables = variables
+    expander = variables.map { VariableExpander(variables: $0, keepsDocuments: isTyped && !settings.isStrict) }
     words = statement.words
-    if settings.isStrict { self.variables.areInUse = true }
   }
 
   mutating func command(from start: Int, depth: Int = 0) throws(ShellError) -> CommandTable.Parsed {
@@ -86,13 +87,14 @@ struct LineReader {
       return try wrapper(head, around: innerStart, depth: depth)
     }
 
-    let end = try operatorIndex(after: head)
+    let end = operatorIndex(after: head)
     tailWordCount = words.count - end
     if command.syntax != .definition { try expandVariables(upTo: end, for: command) }
     var parsed = try table.parse(words[head.end..<end], after: head)
-    lint(parsed, words[start..<end])
+    if mistake == nil { mistake = mistake(in: parsed, words[start..<end]) }
     if end < words.count { parsed.redirection = try redirection(at: end) }
-    try checkSeparators(in: parsed)
+    if mistake == nil { mistake = mistypedVariable(forProgramsOf: parsed) }
+    try checkSeparators(in: parsed, words[start..<end])
     return parsed
   }
 
@@ -182,7 +184,6 @@ struct LineReader {
         remedy: "for example, `let id = lease grant 60` or `let port = echo 8080`", at: name)
     }
     assignedName = name.text
-    variables.areInUse = true
     try expandVariables(upTo: start + 1, for: nil)
     let first = self.words[start]
     if first.looksLikeFlag || table.beginsCommand(first.text) || settings.aliases[first.text] != nil { return }
@@ -217,9 +218,8 @@ struct LineReader {
   private func nextOperator(from start: Int) -> Int { words[start...].firstIndex { $0.sign != nil } ?? words.count }
 
   /// The position of the operator that begins a pipe or redirection, or the end of the line.
-  private mutating func operatorIndex(after head: CommandTable.Head) throws(ShellError) -> Int {
+  private mutating func operatorIndex(after head: CommandTable.Head) -> Int {
     let command = head.parsed.command
-    var hasWarned = false
     for index in head.end..<words.count where words[index].sign != nil {
       if command.syntax == .definition {
         // After `alias NAME COMMAND`, operators are part of the definition.
@@ -227,17 +227,9 @@ struct LineReader {
         return isInDefinition ? words.count : index
       }
       if isComparison(at: index, in: head) || separatesNodes(at: index, in: head) { continue }
-      guard let remedy = try remedy(forOperatorAsTextAt: index, in: head) else { return index }
-      let message =
-        "\(words[index].text) is treated as text here, not as a \(words[index].sign == .pipe ? "pipe" : "redirection")"
-      // Refuse `let hash = echo $password | sha256sum`, which would store the password itself.
-      let storesPipeline =
-        assignedName != nil && command.syntax == .literal && words[index].sign == .pipe && index + 1 < words.count
-      let refusal: Warning.Refusal = storesPipeline ? .strictOrTyped : .never
-      if !hasWarned { warnings.append(.syntax(message, remedy: remedy, at: words[index], refusal: refusal)) }
-      hasWarned = true
-      // Later operators are text, too.
-      if command.syntax == .literal || command.effects.contains(.runsPrograms) { break }
+      guard let misplaced = mistake(inOperatorAt: index, after: head) else { return index }
+      mistake = mistake ?? misplaced
+      break
     }
     return words.count
   }
@@ -259,40 +251,6 @@ struct LineReader {
   private func separatesNodes(at index: Int, in head: CommandTable.Head) -> Bool {
     head.parsed.command.parameters.contains { $0.kind == .nodeGroups } && words[index].sign == .pipe
       && !words[head.end..<index].contains { $0.sign == nil && $0.bytes.contains(UInt8(ascii: "|")) }
-  }
-
-  /// For compatibility with existing scripts, an unquoted operator is text in a few places.
-  ///
-  /// - Returns: the remedy for the warning in such a place; nil if the word really is an operator.
-  private mutating func remedy(forOperatorAsTextAt index: Int, in head: CommandTable.Head) throws(ShellError) -> String?
-  {
-    let command = head.parsed.command
-    let quotingAdvice = "if you mean a literal \(words[index].text), quote it to silence this warning"
-    let next = index + 1 < words.count ? words[index + 1] : nil
-    let isLastArgument = next?.looksLikeFlag ?? true
-    switch command.syntax {
-    case .literal:
-      guard command.maximumWords == .max else { return nil }
-      if next?.isKeyword("put") == true { return "to store the text, use `put KEY VALUE`; \(quotingAdvice)" }
-      return "to pipe or redirect, use the system shell: `!\(command.name) …`; \(quotingAdvice)"
-    case .requests, .comparisons:
-      let endsClause = isLastArgument || [";", "and", "then", "else"].contains { next?.isKeyword($0) == true }
-      return index > head.end && endsClause ? quotingAdvice : nil
-    case .usual, .programAfterDashes:
-      try expandVariables(upTo: index, for: command)
-      var before = head.parsed
-      try before.readArguments((head.earlyFlags + words[head.end..<index])[...], globals: table.commonFlags)
-      if command.effects.contains(.runsPrograms), before.wordsBeforeDashes != nil {
-        return "to pipe or redirect, run the program with `-- sh -c '…'`; \(quotingAdvice)"
-      }
-      guard before.words.count < command.maximumWords else { return nil }
-      let parameter = command.parameters[min(before.words.count, command.parameters.count - 1)]
-      // `grep > /app` searches for `>`, but `get > FILE` lacks its key.
-      if before.words.isEmpty { return (parameter.kind == .text && !parameter.isOptional) ? quotingAdvice : nil }
-      let takesAnyText = parameter.kind == .value || (parameter.kind == .key && !parameter.isRepeated)
-      return isLastArgument && takesAnyText ? quotingAdvice : nil
-    case .wrapper, .assignment, .quotation, .definition: return nil
-    }
   }
 
   /// - Parameter input: the file after an earlier `<`.
@@ -317,6 +275,7 @@ struct LineReader {
     guard var first = rest.first else {
       throw .badArguments("\(sign.shown) needs a \(kind == .pipe ? "program" : "file") after it", at: sign)
     }
+    if kind != .pipe, mistake == nil { mistake = emptyVariable(inFileName: first) }
     if kind == .read {
       if let next = rest.dropFirst().first, next.sign == nil || next.sign == .read {
         throw .badArguments("only one file can follow <", at: next)
@@ -332,12 +291,10 @@ struct LineReader {
     let text = try text(afterOperatorAt: index)
     var line = kind == .pipe ? SystemLine(text) : SystemLine(kind, file: text)
     line.isFromAlias = index < aliasEnd
-    if let name = line.unknownName(in: variables) {
-      warnings.append(
-        .syntax(
-          "variable \(name) is not set, so it expands to an empty string in the file name",
-          remedy: variables.advice(forUnknown: name),
-          at: rest.first { $0.references.contains { $0.name == name } } ?? first))
+    if mistake == nil, let variables = expander?.variables, let name = line.unknownName(in: variables) {
+      mistake = .badArguments(
+        "there is no variable \(name), so the file would have another name", remedy: variables.advice(forUnknown: name),
+        at: rest.first { $0.references.contains { $0.name == name } } ?? first)
     }
     return Redirection(input: input, output: line, sign: sign)
   }
@@ -363,7 +320,7 @@ struct LineReader {
     while expandedCount < end {
       let index = expandedCount
       expandedCount += 1
-      guard words[index].mayHaveVariables || words[index].attachedOperator != nil else { continue }
+      guard words[index].mayHaveVariables || words[index].mayBeShellSyntax else { continue }
       // The system shell reads variables from its environment. Expanding them here would run their values as code.
       if command?.runsSystemLine == true { continue }
       var word = words[index]
@@ -373,18 +330,13 @@ struct LineReader {
   }
 
   private mutating func expandVariables(in word: inout Word, at index: Int, for command: Command?) throws(ShellError) {
-    lint(wordAt: index, of: command)
-    // Strict mode also expands variables in JSON and here-documents. A transaction's here-document is left for later,
-    // when it is expanded word by word, so that a variable's value cannot add a word.
-    if settings.isStrict, word.origin != .hereDocument || command?.syntax != .requests {
-      word.enableTemplateVariables()
-    } else if word.template == .jsonWithBareVariables {
-      throw .badArguments(
-        "variables in JSON are expanded only in strict mode", remedy: "turn on strict mode", run: [":set strict on"],
-        at: word)
-    }
+    if mistake == nil { mistake = mistake(inWordAt: index, of: command) }
+    // A transaction's here-document is expanded later, word by word, so that a variable's value cannot add a word.
+    if word.origin == .hereDocument, command?.syntax == .requests { return }
+    guard word.mayHaveVariables else { return }
     do {
-      if variables.areInUse { try variables.replace(in: &word, keepingJSON: settings.isStrict) }
+      try expander?.expand(
+        &word, isSecret: { [table, words] in table.isSecret(wordAt: index, in: words) }, in: statement)
     } catch {
       isVariableMissing = true
       throw error

@@ -63,13 +63,24 @@ package struct SystemLine: Sendable {
     outline.commands.flatMap { $0.targets(onlyReplaced: onlyReplaced) }.compactMap { $0.path(with: variables) }
   }
 
-  /// The first variable in a target's name that is set neither by etch, the environment nor the line itself.
+  /// The first variable in a target's name that is not set.
   func unknownName(in variables: Variables) -> String? {
     let targets = outline.commands.flatMap { $0.targets() }.filter { !$0.isComputed }
-    return targets.flatMap(\.variables).map(\.name).first { name in
-      // A name that also appears without `$`, as in `f=1` or `for f in`, is assumed to be set by the line.
-      variables.valueForPrograms(name) == nil && !outline.tokens.contains { ($0.assignedName ?? $0.bareWord) == name }
-    }
+    return targets.flatMap(\.variables).map(\.name).first { isUnset($0, variables) }
+  }
+
+  /// The first `$NAME` that is not set, but resembles one of etch's variables.
+  func mistypedName(in variables: Variables) -> String? {
+    let names = outline.tokens.flatMap(\.variables).filter { $0.range.count > $0.name.utf8.count }.map(\.name)
+    return names.first { isUnset($0, variables) && variables.name(similarTo: $0) != nil }
+  }
+
+  /// True if the variable is set neither by etch, the environment, the system shell nor the line itself.
+  private func isUnset(_ name: String, _ variables: Variables) -> Bool {
+    let setByShell = ["EUID", "HOSTNAME", "IFS", "OLDPWD", "PPID", "PWD", "RANDOM", "REPLY", "SECONDS", "UID"]
+    // A name that also appears without `$`, as in `f=1` or `for f in`, is assumed to be set by the line.
+    return variables.valueForPrograms(name) == nil && !setByShell.contains(name)
+      && !outline.tokens.contains { ($0.assignedName ?? $0.bareWord) == name }
   }
 
   /// True if the line was generated for `> FILE` or `>> FILE`, and that file is known to be unwritable.

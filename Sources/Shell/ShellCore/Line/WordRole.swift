@@ -18,12 +18,9 @@ extension CommandTable {
   ///
   /// - Parameter entersDefinitions: whether the command in `alias NAME COMMAND` counts as a command.
   package func role(
-    of word: [UInt8], after words: ArraySlice<Word>, _ settings: Settings, _ variables: Variables = Variables(),
+    of word: [UInt8], after words: ArraySlice<Word>, _ settings: Settings, _ variables: Variables? = nil,
     entersDefinitions: Bool = true
   ) -> WordRole {
-    // Turn off strict mode, which would reject variables whose values the caller doesn't know.
-    var settings = settings
-    settings.isStrict = false
     // Marked as quoted, so that the word is never read as an operator.
     let statement = Statement(words: Array(words) + [Word(word, origin: .quoted)])
     var reader = LineReader(statement, self, settings, variables)

@@ -28,7 +28,6 @@ struct BashAgreement {
   }
 
   let variables: Variables
-  let isStrict: Bool
 
   /// - Parameter line: the command without the name of its program.
   /// - Returns: the first difference that is accepted with a note; nil if there is none.
@@ -99,7 +98,7 @@ struct BashAgreement {
       return try check(word, of: parsed)
     } catch {
       var difference = Difference.unquotedJSON(word)
-      if word.template != nil, isStrict {
+      if word.template != nil {
         difference.remedy = "put the JSON in double quotes, and escape its own quotes"
       }
       return difference
@@ -203,14 +202,19 @@ struct BashAgreement {
     guard text.escaped.isDisjoint(with: "`\\\n".utf8) else {  // Bash would remove these backslashes.
       throw Difference(syntax: "this backslash in a here-document", word: word)
     }
-    guard isStrict || (text.variables.isEmpty && !text.escaped.contains(UInt8(ascii: "$"))) else {
-      throw Difference(syntax: "`$` in a here-document without --strict", word: word)
+    // The prompt would store the name, and `txn` would notice it only when the line runs.
+    if parsed != nil, text.variables.contains(where: { variables.values[$0.name] == nil }) {
+      throw Difference(
+        syntax: "a variable that is not set", word: word,
+        remedy: "set the variable with `-v NAME=VALUE` or `let`; \(word.adviceToKeepDollars)")
     }
     let value = try expanded(word)
     guard parsed?.command.syntax == .requests else { return }
     // etch splits the requests into words before expanding variables, but Bash expands first. Both orders must agree.
     func words(in text: [UInt8]) -> [Word] {
-      text.split(separator: UInt8(ascii: "\n")).flatMap { (try? RequestLine(Array($0)).words()) ?? [] }
+      text.split(separator: UInt8(ascii: "\n")).flatMap {
+        (try? RequestLine(Array($0), takesVariables: true).words()) ?? []
+      }
     }
     guard words(in: word.bytes).map({ try? expanded($0).bytes }) == words(in: value.bytes).map(\.bytes) else {
       throw Difference(syntax: "a variable that changes the words of a transaction", word: word)
@@ -218,13 +222,14 @@ struct BashAgreement {
   }
 
   /// Expands the word's variables, and throws if etch would escape a value for JSON, which Bash doesn't do. If a
-  /// variable is not set, returns the word unchanged, and the parser reports the error.
+  /// variable is not set, it stays in the word, and the parser reports the error.
   private func expanded(_ word: Word) throws(Difference) -> Word {
     var plain = word
     plain.enableTemplateVariables()
     var escaped = plain
-    guard (try? variables.replace(in: &plain, keepingJSON: false)) != nil else { return word }
-    try? variables.replace(in: &escaped, keepingJSON: isStrict)
+    let references = plain.references
+    try? variables.replace(in: &plain, references, keepingJSON: false)
+    try? variables.replace(in: &escaped, references, keepingJSON: true)
     if escaped.bytes != plain.bytes { throw Difference(syntax: "a variable that needs escapes in JSON", word: word) }
     return plain
   }

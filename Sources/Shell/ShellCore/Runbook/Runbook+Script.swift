@@ -9,6 +9,8 @@ extension Runbook {
     "alias", "at", "cd", "cp", "diff", "du", "export", "find", "grep", "jobs", "kill", "ls", "mkdir", "mv", "pwd", "rm",
     "rmdir", "set", "source", "tree", "unalias", "watch",
   ]
+  /// Those among them that would change keys, or decide where later lines do.
+  private static let changingCommands: Set = ["cd", "cp", "mv", "rm", "set"]
   /// The commands that mean the same in etch and in Bash.
   private static let sharedCommands: Set = ["echo", "exit", "sleep"]
   /// A failing line that begins with one of these can only be from a shell script.
@@ -34,11 +36,16 @@ extension Runbook {
       if let error = line.usageError, let explained = explaining(error, ifMeantForBash: line) {
         throw line.masked(explained, in: session)
       }
-      if pendingNote == nil { pendingNote = bashDifferenceWarning(for: line) }
+      if let refusal = refusal(ofBashCommandIn: line) {
+        if isShellScript { throw refusal }
+        pendingRefusal = pendingRefusal ?? refusal
+      } else if pendingNote == nil {
+        pendingNote = bashDifferenceWarning(for: line)
+      }
     case .client(let pasted):
       hasClientLines = true
-      // A syntax warning, such as for an unexpanded `$NAME`, means that Bash would differ, so it is an error here.
-      if let warning = line.warnings.first { throw line.masked(warning.problem, in: session) }
+      // A pipe can't be read ahead, so only this line shows that the earlier one was meant for Bash.
+      if let refusal = pendingRefusal.take() { throw refusal }
       if let tail = PastedTail(of: line.statement), let message = caveat(about: tail, of: pasted, line) {
         try session.notePossibleMistake(Warning(message, remedy: generalRemedy, at: tail.sign, repetition: .once))
       }
@@ -54,6 +61,20 @@ extension Runbook {
       hasShownNote = true
     }
     return true
+  }
+
+  private var isShellScript: Bool { hasClientLines || script?.looksLikeShellScript == true }
+
+  /// The error for a line such as `rm -r work` in a shell script, where it was probably meant for local files.
+  private func refusal(ofBashCommandIn line: Line) -> ShellError? {
+    guard case .success = line.command, let first = line.statement.words.first(where: { $0.text != "time" }),
+      Self.changingCommands.contains(first.text)
+    else { return nil }
+    let name = first.text
+    let forBash = ["cd": "write the full path of each file", "set": "remove the line"][name] ?? "put ! before the line"
+    return .badArguments(
+      "in a script with lines for Bash, `\(name)` may be Bash's command or etch's",
+      remedy: "for keys, write `etch \(name)`; otherwise, \(forBash)", at: first)
   }
 
   /// Describes how an accepted pipe or redirection behaves differently than in Bash; nil if it doesn't.
@@ -84,7 +105,7 @@ extension Runbook {
       error.cause = "etch does not support Bash's `\(name)`"
       return error.advising(generalRemedy)
     }
-    guard hasClientLines || script?.looksLikeShellScript == true else { return nil }
+    guard isShellScript else { return nil }
     // The error's own remedy leads to a command for keys, but the line may be about local files.
     let systemRemedy = "to run the system's `\(name)`, put ! before it"
     let isProgram = session.variables.findsProgram(name) && !SystemLine.stateBuiltins.contains(name)
@@ -108,7 +129,7 @@ extension Runbook {
     let name = first.text
     if Self.sharedCommands.contains(name) {
       let hasEchoOption = ["-n", "-e", "-E", "-ne", "-en"].contains(parsed.words.first?.text)
-      if !hasEchoOption, line.warnings.isEmpty, agreement.isExact(line) { return nil }
+      if !hasEchoOption, line.mistake == nil, agreement.isExact(line) { return nil }
     } else if parsed.command.runsSystemLine {
       // Only `! COMMAND` with a space needs the note, because in Bash that negates the exit status.
       guard parsed.words.first?.text.hasPrefix(" ") == true else { return nil }
@@ -117,7 +138,7 @@ extension Runbook {
     }
     return Warning(
       "this is etch's own `\(name)`, which does not do what the line would do in Bash",
-      cause: "lines without `etcdctl` or `etch` are etch's commands, so `cd`, `cp` and `rm` act on keys",
+      cause: "lines without `etcdctl` or `etch` are etch's commands, so `ls` and `grep` act on keys",
       remedy: "for a system program, put ! before it; for keys, remove `etcdctl` and `etch` from the other lines",
       at: first,
       repetition: .once)

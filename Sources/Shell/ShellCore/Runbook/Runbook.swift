@@ -12,6 +12,8 @@ package struct Runbook: Sendable {
   var hasClientLines = false
   /// A note that a line means something else in Bash. It is shown only once ``hasClientLines`` is true.
   var pendingNote: Warning?
+  /// The same for a line that changes keys, which is an error.
+  var pendingRefusal: ShellError?
   var hasShownNote = false
   /// True after a refused line such as `if …; then`. With `--keep-going`, its body must not run unconditionally.
   var mayBeInBlock = false
@@ -95,10 +97,9 @@ package struct Runbook: Sendable {
       )?
       .verify(needsSameEndpoints: false)
     } catch  where !session.isTypedAtPrompt {
-      try session.warn(
-        .syntax(
-          "`export` does not change the connection, so etch still uses \(connected.node.name)",
-          remedy: "set the variables before you start etch, or use `connect ENDPOINTS`", at: words[0]))
+      throw ShellError.badArguments(
+        "`export` does not change the connection, so etch would still use \(connected.node.name)",
+        remedy: "set the variables before you start etch, or use `connect ENDPOINTS`", at: words[0])
     }
   }
 
@@ -124,13 +125,13 @@ package struct Runbook: Sendable {
     try await body()
   }
 
-  var agreement: BashAgreement { BashAgreement(variables: session.variables, isStrict: session.settings.isStrict) }
+  var agreement: BashAgreement { BashAgreement(variables: session.variables) }
 
   /// The error for a difference from Bash. If the line also has its own error, keeps that message for scripts.
   private func refusal(of line: Line, _ kind: LineKind, for difference: BashAgreement.Difference) -> ShellError {
     var error = ShellError.badArguments("etch cannot run this line as Bash would", at: difference.word)
-    switch (kind, line.warnings.first, line.command) {
-    case (.client, let warning?, _): error = warning.problem
+    switch (kind, line.mistake, line.command) {
+    case (.client, let mistake?, _): error = mistake
     case (.client, nil, _) where difference.mayHideFlags:
       error = ShellError(
         "the command was not run, because it uses backticks or takes flags from a variable", at: difference.word)
@@ -143,7 +144,7 @@ package struct Runbook: Sendable {
       error.remedy = remedy
       return error
     }
-    let hasCorrection = kind.pasted != nil && !line.warnings.isEmpty && error.remedy != nil
+    let hasCorrection = kind.pasted != nil && line.mistake != nil && error.remedy != nil
     return hasCorrection ? error : error.advising(generalRemedy)
   }
 
@@ -166,7 +167,7 @@ package struct Runbook: Sendable {
     }
     guard word.references.allSatisfy({ value(of: $0.name) != nil }) else { return nil }
     var word = word
-    try? word.replaceVariables { name, _ in value(of: name) ?? [] }
+    try? word.replace(word.references) { value(of: $0) ?? [] }
     return word
   }
 }

@@ -23,19 +23,18 @@ struct ScriptBatch {
   /// The first line that hasn't been sent.
   var next: Statement? { lines.first?.line.statement }
 
-  /// Prepares a line for batching. Returns nil if it must run on its own, as does any line with an error or warning.
+  /// Prepares a line for batching. Returns nil if it must run on its own, as does any line with an error.
   func prepareWrite(for line: Line, on output: Console?) async -> Write? {
     let position = session.position
     let settings = position.settings
     let viewpoint = position.viewpoint
-    guard !settings.showsTiming, line.warnings.isEmpty, line.notes.isEmpty,
+    guard !settings.showsTiming, line.mistake == nil,
       case .success(let parsed) = line.command, parsed.redirection == nil, let plainWrite = parsed.command.plainWrite,
       parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }
     // A key with an empty variable or a wildcard needs checks that only an unbatched run makes.
     if parsed.words[0].hasEmptyVariableAsSegment { return nil }
-    let examinesWildcards = settings.expandsPatterns || settings.warningsAsErrors == .all
-    if examinesWildcards, parsed.words[0].hasActiveWildcard { return nil }
+    if settings.expandsPatterns, parsed.words[0].hasActiveWildcard { return nil }
     let invocation = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: output ?? session.console,
       etcd: ReadOnlyEtcd(position.etcd))
@@ -43,7 +42,7 @@ struct ScriptBatch {
       let guards = Guards(session, settings, viewpoint)
       try guards.checkForm(of: parsed, isCaptured: false)
       try invocation.checkFormat()
-      try guards.issuePendingNodeWarning()
+      try guards.checkIsIntendedNode(for: parsed)
       try await session.checkCluster(before: parsed, mayWrite: true, settings)
       return try await plainWrite(invocation).map { Write(line: line, invocation: invocation, operation: $0) }
     } catch {

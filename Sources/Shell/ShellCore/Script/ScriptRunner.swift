@@ -102,6 +102,7 @@ package struct ScriptRunner {
       if interpreter == nil, try await !runbook.admit(line, of: kind) { return end(statement, with: nil, &outcome) }
     } catch {
       outcome.skipsNextLine = isContinued
+      if !isStartupFile { session.recordFailure(of: line) }
       return end(statement, with: explained(error), &outcome)
     }
     if case .failure = line.command { outcome.skipsNextLine = isContinued }
@@ -114,6 +115,7 @@ package struct ScriptRunner {
     outcome.skipsNextLine = line.endsInOperator
     guard begin(statement, &outcome) else { return }
     runbook.recordBlock(openedBy: line)
+    if !isStartupFile { session.recordFailure(of: line) }
     var error = ShellError.badArguments("this line was skipped because it continues a refused line")
     // Stop the script if the skipped command is `exit`, or if the next lines may be its input.
     let layers = (try? line.command.get().layers) ?? []
@@ -229,10 +231,7 @@ package struct ScriptRunner {
       request.status = request.status ?? outcome.status
       throw request
     } catch {
-      if session.mode == .script, let parsed = try? line.command.get(), parsed.effects.contains(.connects) {
-        session.script.nodeWarning = Warning(
-          "the script still uses \(session.node.name), because `\(parsed.command.name)` failed")
-      }
+      if interpreter == nil, !isStartupFile { session.recordFailure(of: line) }
       var error = error
       if let lineError = error as? ShellError, interpreter == nil, pasted == nil, let reviewer = session.script.reviewer
       {

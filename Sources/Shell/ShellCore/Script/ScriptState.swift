@@ -14,12 +14,11 @@ package final class ScriptState: Sendable {
     /// The file and line that are currently running.
     var place: (name: String, line: Int)?
     var lastFailure: ShellError?
-    var warningCount = 0  // Counts the warnings of which a script shows only a limited number.
     fileprivate var shownWarnings: Set<String> = []
     /// Under `--warnings-as-errors`, a warning that came too late to stop its action. It fails the next check.
     var lateWarning: ShellError?
     var skippedSteps = SkippedSteps()
-    var nodeWarning: Warning?
+    var nodeDoubt: NodeDoubt?
     /// The clusters of the read-only contexts in ~/.etchrc, by context name. Not used at the prompt.
     var readOnlyClusters: [String: ClusterIdentity] = [:]
     /// The endpoints that are known to belong to a single cluster.
@@ -76,10 +75,10 @@ package final class ScriptState: Sendable {
     set { self[\.skippedSteps] = newValue }
   }
 
-  /// The warning for the next command that uses the node, unless the session has connected to another one by then.
-  package var nodeWarning: Warning? {
-    get { state.withLock { $0.nodeWarning } }
-    set { self[\.nodeWarning] = newValue }
+  /// Applies to commands that use the node, until the session connects to another one.
+  package var nodeDoubt: NodeDoubt? {
+    get { state.withLock { $0.nodeDoubt } }
+    set { self[\.nodeDoubt] = newValue }
   }
 
   /// Records that a warning was shown, and returns true if it was the first time.

@@ -176,7 +176,7 @@ extension SecretFinder {
 
   private func fullKey(_ item: Item) -> [UInt8] {
     var word = item.word
-    try? variables.replace(in: &word, keepingJSON: false)
+    try? variables.replace(in: &word, word.references, keepingJSON: false)
     return Viewpoint(directory: directory).key(word.bytes)
   }
 }

@@ -4,21 +4,26 @@ import ShellLanguage
 // A missing flag or a mistyped path starts an empty embedded node. These checks keep the user from mistaking that node
 // for the real cluster.
 extension Guards {
-  /// Issues the pending warning that the node may be the wrong one. If that throws, the warning stays pending.
-  func issuePendingNodeWarning() throws(ShellError) {
-    guard let warning = session.script.nodeWarning else { return }
-    try session.warn(warning)
-    session.script.nodeWarning = nil
+  /// Warns or throws if the node may be the wrong one. A warning that throws stays pending.
+  func checkIsIntendedNode(for parsed: CommandTable.Parsed) throws(ShellError) {
+    switch session.script.nodeDoubt {
+    case nil: break
+    case .refusal(let error), .failedSwitch(let error):
+      if !parsed.effects.contains(.connects) { throw error }  // `login` may be what succeeds.
+    case .warning(let warning):
+      try session.warn(warning)
+      session.script.nodeDoubt = nil
+    }
   }
 
-  /// Warns or throws if a backup, health check or maintenance command is about to run on a new, empty node.
+  /// Warns or throws if a backup or health check is about to run on a node that is new or temporary.
   func checkNodeHasData(for parsed: CommandTable.Parsed) async throws(ShellError) {
     let node = session.node
     // A health check at the prompt needs no warning, because the prompt shows which node is in use.
     let isCheckedByPerson = parsed.effects.contains(.judgesHealth) && session.mode == .prompt
     if node.kind == .temporaryCopy, parsed.effects.contains(.judgesHealth) {
       session.console.writeErrorLine("note: this checks only the temporary copy, not the cluster that it came from")
-    } else if let directory = node.dataDirectory, !isCheckedByPerson {
+    } else if let directory = node.dataDirectory, !parsed.effects.contains(.judgesHealth) {
       try await check(directory, for: parsed)
     } else if node.kind == .memoryByDefault, !session.script.hasWritten, !isCheckedByPerson {
       try checkDefaultNode(for: parsed)
@@ -46,27 +51,30 @@ extension Guards {
   private func check(_ directory: DataDirectory, for parsed: CommandTable.Parsed) async throws(ShellError) {
     let name = parsed.command.name
     let replaced = parsed.replacedFiles(session.variables)
-    if parsed.effects.isDisjoint(with: .needsExistingData), replaced.isEmpty { return }
-    // Don't warn about a health check of a new embedded cluster, because the user asked for one with --nodes.
-    if directory.isNew, session.node.lab != nil, parsed.effects.contains(.judgesHealth) { return }
+    let isBackup = parsed.effects.contains(.backsUp)
+    guard isBackup || !replaced.isEmpty else { return }
     let remedy = "check the path after --data-dir"
     guard await hasNeverHeldKey else {
-      // Still warn if a script backs up a new directory, because its only key may be a timestamp that the script wrote.
-      guard directory.isNew, session.mode != .prompt, parsed.effects.contains(.backsUp), !replaced.isEmpty else {
-        return
-      }
-      return try session.warn(
-        Warning(
-          "\(name) saves only the keys that were written in this run",
-          cause: "the data directory \(directory.path) has just been created", remedy: remedy))
+      // The only key of a new directory may be a timestamp that the script has written.
+      guard isBackup, directory.isNew, session.mode != .prompt,
+        let file = replaced.filter(hasContent).first(where: directory.isNewer)
+      else { return }
+      throw .badArguments(
+        "\(name) would replace \(file) with only the keys that were written in this run",
+        cause: "the data directory \(directory.path) has just been created",
+        remedy: "\(remedy); if it is correct, remove \(file) first")
     }
     let cause = "no key has ever been written to the data directory \(directory.path)"
-    if !parsed.effects.contains(.judgesHealth), let file = replaced.filter(hasContent).first(where: directory.isNewer) {
+    if let file = replaced.filter(hasContent).first(where: directory.isNewer) {
       throw .badArguments(
         "\(name) would replace \(file) with an empty backup", cause: cause,
         remedy: "\(remedy); if you want an empty backup, remove \(file) first")
     }
-    try session.warn(Warning("\(name) has no keys to work on", cause: cause, remedy: remedy))
+    // An export has its own check for an empty result.
+    guard isBackup, !parsed.command.flags.contains(where: { $0.name == "allow-empty" }) else { return }
+    throw .badArguments(
+      "\(name) has no keys to save", cause: cause,
+      remedy: "\(remedy); to back up an empty node, pass `--nodes 1` instead")
   }
 
   private var hasNeverHeldKey: Bool {

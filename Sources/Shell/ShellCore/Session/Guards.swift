@@ -56,6 +56,10 @@ package struct Guards {
 
   private func checkForm(of parsed: CommandTable.Parsed, _ effects: Effects, isCaptured: Bool) throws(ShellError) {
     try refusePromptOnlySyntax(of: parsed)
+    if let line = viewpoint.lineOfFailedChange, parsed.mayUseCurrentDirectory {
+      throw ShellError(
+        "the command was not run, because it depends on the current directory", cause: "`cd` failed in line \(line)")
+    }
     if effects.writes, let ban = WriteBan(settings, viewpoint) { throw ban.refusal(of: parsed.command, session.mode) }
     if parsed.isBackground, !parsed.command.runsInBackground {
       throw ShellError.badArguments(
@@ -131,7 +135,7 @@ package struct Guards {
     }
   }
 
-  /// Warns or throws if a variable, usually an empty one, makes the command use other keys than intended.
+  /// Throws if a variable, usually an empty one, makes the command change other keys than intended. A read gets a note.
   package func checkKeys(of parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
     // Fast path for long scripts: a variable can affect the keys only through a word, a flag or an earlier `cd`. A
     // word's `valueParts` are the ranges that its variables have filled.
@@ -139,34 +143,32 @@ package struct Guards {
       !parsed.words[$0].valueParts.isEmpty || parsed.words[$0].origin == .variable
     }
     guard hasVariables || !parsed.flags.isEmpty || !viewpoint.directory.isEmpty else { return }
-    let reported = mayWrite ? try checkRange(of: parsed) : []
+    if mayWrite { try checkRange(of: parsed) }
     let command = parsed.command
     var words = parsed.words.indices.filter { index in
       guard parsed.words[index].hasEmptyVariableAsSegment else { return false }
       return command.parameter(at: index).isKey || command.parameter(at: index).kind == .directory
     }.map { parsed.words[$0] }
     if !parsed.flags.isEmpty { words += command.flags.filter { $0.kind == .key }.compactMap(parsed.flags.word) }
-    for word in words where word.hasEmptyVariableAsSegment && !reported.contains(word) {
-      let warning = Warning.emptyVariable(in: word, of: command)
-      // An empty `$root` at the start, as in `$root/config`, may be intended, so it only gets a note. Elsewhere, an
-      // empty variable gets a warning in a write, and a note about a possible mistake in a read, which is harmless.
-      let isOnlyRoot = word.valueParts.allSatisfy { !$0.isEmpty || $0.lowerBound == 0 }
-      if isOnlyRoot {
-        session.note(warning)
+    for word in words where word.hasEmptyVariableAsSegment {
+      let error = ShellError.emptyVariable(in: word, of: command.name)
+      let note = Warning(error.message, remedy: error.remedy, at: word)
+      // An empty `$root` at the start, as in `$root/config`, may be intended. `cd` decides where later lines write.
+      if word.valueParts.allSatisfy({ !$0.isEmpty || $0.lowerBound == 0 }) {
+        session.note(note)
+      } else if mayWrite || command.name == "cd" {
+        throw error
       } else {
-        try session.warn(mayWrite ? warning : warning.asPossibleMistake)
+        try session.notePossibleMistake(note)
       }
     }
   }
 
-  /// Warns or throws if a variable widens a write, as an empty `$name` does in `del --prefix /tenants/$name`.
-  ///
-  /// - Returns: the words that got a warning.
-  private func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) -> [Word] {
+  /// Throws if a variable widens a write, as an empty `$name` does in `del --prefix /tenants/$name`.
+  private func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) {
     let isPattern = parsed.words.first?.hasActiveWildcard == true && session.expandsPatterns(in: parsed.context)
     let maySelectMany = !parsed.flags.isEmpty || parsed.command.maximumWords == .max || isPattern
-    guard maySelectMany else { return [] }
-    var reported: [Word] = []
+    guard maySelectMany else { return }
     let command = parsed.command
     let isRanged = isPattern || command.flags.contains { $0.role == .scope && parsed.flags[Flag.bool($0.name, "")] }
     let words = parsed.words.indices.filter { index in
@@ -195,26 +197,18 @@ package struct Guards {
           String?.none
         }
       guard let reason else { continue }
-      reported.append(word)
       let isInFlag = word.bytes.starts(with: "--".utf8)
       let key = isInFlag ? word.bytes.drop { $0 != UInt8(ascii: "=") }.dropFirst() : word.withoutRevision
-      try session.warn(
-        Warning(
-          "\(reason), so \(command.name) applies to all of \(Quoting.quoted(viewpoint.key(Array(key))))",
-          remedy:
-            """
-            check the `let` command or -v flag that sets the variable; if the range is intended, write the key \
-            without the variable
-            """,
-          at: word, refusal: .strictOrTyped))
+      throw .badArguments(
+        "\(reason), so \(command.name) would apply to all of \(Quoting.quoted(viewpoint.key(Array(key))))",
+        remedy: ShellError.remedyForEmptyVariable, at: word)
     }
-    return reported
   }
 
-  /// Warns if a command would use other files than the user meant.
+  /// Warns or throws if a command would use other files than the user meant.
   private func checkFiles(of parsed: CommandTable.Parsed) throws(ShellError) {
-    for word in parsed.files where word.hasEmptyVariableAsSegment {
-      try session.warn(.emptyVariable(in: word, of: parsed.command))
+    if let word = parsed.files.first(where: \.hasEmptyVariableAsSegment) {
+      throw .emptyVariable(in: word, of: parsed.command.name)
     }
     // Over SSH, warn only for commands that take --data-dir. Others may be reading a snapshot that was saved locally.
     if let host = session.connection.sshHost, parsed.isOffline,
@@ -225,13 +219,18 @@ package struct Guards {
   }
 }
 
-extension Warning {
-  fileprivate static func emptyVariable(in word: Word, of command: Command) -> Warning {
-    Warning(
-      "a variable is empty, so \(command.name) uses the path \(Quoting.quoted(word.bytes))",
-      remedy: "check the `let` command or -v flag that sets the variable", at: word, refusal: .typed)
-  }
+extension ShellError {
+  fileprivate static let remedyForEmptyVariable =
+    "check the `let` command or -v flag that sets the variable; if you mean this name, write it without the variable"
 
+  static func emptyVariable(in word: Word, of user: String) -> ShellError {
+    .badArguments(
+      "a variable is empty, which gives \(user) the path \(Quoting.quoted(word.bytes))", remedy: remedyForEmptyVariable,
+      at: word)
+  }
+}
+
+extension Warning {
   package static func filesAreLocal(for command: Command, insteadOfOn host: String) -> Warning {
     Warning(
       "\(command.name) uses the files on this machine, not those on \(host)", cause: "--ssh does not apply to files",

@@ -10,32 +10,23 @@ extension Session {
 
   /// Reads a statement with the session's aliases and variables.
   package func line(_ statement: Statement) -> Line {
-    if let line = plainLine(statement) { return line }
-    var variables = variables
-    // At the prompt, `$NAME` is always expanded, even before the first `let`.
-    if isTypedAtPrompt { variables.areInUse = true }
-    return Line(statement, table, settings, variables)
+    plainLine(statement) ?? Line(statement, table, settings, variables, isTyped: isTypedAtPrompt)
   }
 
   /// A fast path for a `put` or `del` without variables or operators. Nil for any other statement, or if aliases exist.
   package func plainLine(_ statement: Statement) -> Line? { hasAliases ? nil : Line(plain: statement, table) }
-
-  /// Prints the warnings about a line, and returns its command unless it has an error.
-  package func review(_ line: Line) throws(ShellError) -> CommandTable.Parsed {
-    if line.assignedName != nil { changeVariables { $0.areInUse = true } }
-    for warning in line.warnings { try warn(warning) }
-    for note in line.notes { self.note(note) }
-    return try line.command.get()
-  }
 
   package func run(_ statement: Statement, on output: Console? = nil) async throws {
     try await run(line(statement), on: output)
   }
 
   package func run(_ line: Line, on output: Console?) async throws {
-    if isTypedAtPrompt { beginUndoGroup(for: line) }
+    if isTypedAtPrompt {
+      beginUndoGroup(for: line)
+      forgetFailedSwitches()
+    }
     do {
-      try await run(try review(line), on: output)
+      try await run(try line.validCommand(), on: output)
     } catch {
       throw line.masked(error, in: self)
     }
@@ -52,7 +43,7 @@ extension Session {
     let isCaptured = output?.result != nil  // `let` stores the output.
     try guards.admit(parsed, effects, isCaptured: isCaptured)
     if parsed.usesNode {
-      try guards.issuePendingNodeWarning()
+      try guards.checkIsIntendedNode(for: parsed)
       let mayBeBackup = effects.contains(.readsKeys) && parsed.redirection != nil  // `get --prefix / > FILE`
       if !effects.isDisjoint(with: .needsExistingData) || mayBeBackup {
         try await guards.checkNodeHasData(for: parsed)

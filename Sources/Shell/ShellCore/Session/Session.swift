@@ -202,6 +202,7 @@ package final class Session: Sendable {
     state.withLock { state in
       state.previousDirectory = state.viewpoint.directory
       state.viewpoint.directory = directory
+      state.viewpoint.lineOfFailedChange = nil
       state.isDirectoryInDoubt = isInDoubt
     }
   }
@@ -349,8 +350,8 @@ package final class Session: Sendable {
     node.lab?.observe(observer)
   }
 
-  /// True if `member add` may turn the standalone node into an embedded cluster. Only a typed line can do that.
-  package var canGrow: Bool { node.growIntoCluster != nil && isTypedAtPrompt }
+  /// True if `member add` may turn the standalone node into an embedded cluster.
+  package var canGrow: Bool { node.growIntoCluster != nil }
 
   /// Turns the standalone node into a one-member cluster. Background jobs keep running. A failure changes nothing.
   package func growIntoCluster() async throws {
@@ -401,7 +402,7 @@ package final class Session: Sendable {
       }
       return state.node
     }
-    script.nodeWarning = nil
+    script.nodeDoubt = nil
     holdWritesBack()
     if !changesOnlyUser || !isSameCluster { updateReadOnlyMode(for: identity) }
     await close(previousNode)

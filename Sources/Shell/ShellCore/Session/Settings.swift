@@ -34,7 +34,7 @@ package struct Settings: Sendable {
   /// True if the user, rather than a context, turned on read-only mode, so that it survives switching clusters.
   package var staysReadOnly = false
   package var keepsGoing = false
-  /// Rejects syntax that etch reads differently from a Unix shell, and expands variables in JSON and here-documents.
+  /// Adds checks that a correct job can fail, such as for the unknown columns of a CSV file.
   package var isStrict = false
   package var warningsAsErrors = WarningsAsErrors.off
   /// Gives wildcards, quotes and a final slash in a script's key names the meaning that they have at the prompt.

@@ -18,8 +18,6 @@ package struct Variables: Sendable {
   private var openEnded: Set<String> = []
   /// The variables that may need hiding, with the reasons: credentials, and values computed from credentials or keys.
   package private(set) var traced: [String: TracedValue] = [:]
-  /// True from the first `let` on, even if that fails. Until then, a `$` in a script is an ordinary character.
-  package var areInUse = false
 
   package init() {}
 
@@ -48,9 +46,15 @@ package struct Variables: Sendable {
     values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
   }
 
+  /// Unsets a variable whose `let` has failed, so that later lines can't use an old value.
+  mutating func remove(_ name: String) {
+    values[name] = nil
+    values["\(name)_revision"] = nil
+    parameters.remove(name)
+  }
+
   private mutating func set(_ name: String, to value: [UInt8], trace: TracedValue? = nil) {
     values[name] = value
-    areInUse = true
     var trace = trace ?? TracedValue(value)
     let ownEvidence = Secrets.evidence(forVariable: name, holding: Data(value))
     if ownEvidence != .none {
@@ -82,32 +86,25 @@ package struct Variables: Sendable {
     traced.filter { Self.isNamed($0.key, in: line) }.map(\.value)
   }
 
-  /// Replaces the variables in a word by their values.
-  func replace(in word: inout Word, keepingJSON keepsJSON: Bool) throws(ShellError) {
-    if !traced.isEmpty { word.tracedValues += word.references.compactMap { traced[$0.name] } }
-    let wholeVariable = word.isVariable ? word.references[0].name : nil
-    var isOpenEnded = false
-    try word.replaceVariables(keepingJSON: keepsJSON) { name, word throws(ShellError) in
-      isOpenEnded = openEnded.contains(name)
-      if let value = values[name] { return value }
-      throw unknown(name, in: word)
-    }
-    if wholeVariable != nil { word.variableName = wholeVariable }
+  /// Replaces the variables in a word by their values. Leaves the word as it is if one of them is not set.
+  func replace(in word: inout Word, _ references: [Word.Reference], keepingJSON keepsJSON: Bool) throws(ShellError) {
+    guard references.allSatisfy({ values[$0.name] != nil }) else { return }
+    if !traced.isEmpty { word.tracedValues += references.compactMap { traced[$0.name] } }
+    if let first = references.first, first.place == word.bytes.indices { word.variableName = first.name }
+    try word.replace(references, keepingJSON: keepsJSON) { values[$0] ?? [] }
     // If the last value ended in an empty variable, add an empty part, so that the checks for empty variables find it.
-    if isOpenEnded, let end = word.valueParts.last?.upperBound { word.valueParts.append(end..<end) }
+    if let last = references.last, openEnded.contains(last.name), let end = word.valueParts.last?.upperBound {
+      word.valueParts.append(end..<end)
+    }
   }
+
+  /// The variable that a name was probably meant to be.
+  func name(similarTo name: String) -> String? { NearMiss.best(for: name, among: values.keys.sorted()) }
 
   func advice(forUnknown name: String) -> String {
-    if let similar = NearMiss.best(for: name, among: values.keys.sorted()) { return "did you mean $\(similar)?" }
-    if getenv(name) == nil { return "use `let` to list the variables." }
-    return "start etch with `-v \(name)` to import the environment variable."
-  }
-
-  private func unknown(_ name: String, in word: Word) -> ShellError {
-    let suggestion = advice(forUnknown: name)
-    let literalSpelling = word.origin == .hereDocument ? "\\$ or use <<'EOF'" : "`\(Quoting.quoted(word.bytes))`"
-    return .badArguments(
-      "there is no variable \(name)", remedy: "\(suggestion) For a literal $, write \(literalSpelling)", at: word)
+    if getenv(name) != nil { return "to copy the environment variable, start etch with `-v \(name)`" }
+    let suggestion = self.name(similarTo: name).map { "did you mean $\($0)? Otherwise, " } ?? ""
+    return suggestion + "set the variable with `-v \(name)=VALUE` or `let`"
   }
 
   /// The variables as environment entries for a system shell line. Omits values that are binary or too long, and throws

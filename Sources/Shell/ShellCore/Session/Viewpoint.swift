@@ -16,6 +16,8 @@ package struct Viewpoint: Sendable, Equatable {
   }
   /// True if the user reached the current directory through `/`. This decides whether `..` leads to `/` or the top.
   private(set) var cameFromSlash = false
+  /// The line of a `cd` that has failed in a script, so that ``directory`` is not the one that later lines expect.
+  var lineOfFailedChange: Int?
   /// The revision to read; 0 for the newest.
   package var revision: Int64 = 0
 

@@ -3,17 +3,12 @@ import ShellFlags
 import ShellLanguage
 import ShellTerminal
 
-/// A message that the user has probably made a mistake. Correct use of etch produces no warnings.
+/// A message about something that looks like a mistake, but that a correct job may do. A mistake is an error.
 ///
 /// Issue a warning before the action that it is about, so that `--warnings-as-errors` can prevent that action.
 package struct Warning: Sendable {
-  /// When the warning is an error even without `--warnings-as-errors`. `typed` means a line typed at the prompt.
-  package enum Refusal: Sendable { case always, strictOrTyped, strict, typed, never }
-
   package enum Repetition: Sendable {
     case always
-    /// Shown until a script has had too many such warnings.
-    case limited
     /// The same text is shown once in a session.
     case once
   }
@@ -30,16 +25,14 @@ package struct Warning: Sendable {
   package static let noteLabel = "note: "
 
   package let problem: ShellError
-  let refusal: Refusal
   let repetition: Repetition
   fileprivate var severity = Severity.warning
 
   package init(
     _ message: String, cause: String? = nil, remedy: String? = nil, run commands: [SuggestedCommand] = [],
-    at word: Word? = nil, refusal: Refusal = .never, repetition: Repetition = .always
+    at word: Word? = nil, repetition: Repetition = .always
   ) {
     problem = .badArguments(message, cause: cause, remedy: remedy, run: commands, at: word)
-    self.refusal = refusal
     self.repetition = repetition
   }
 
@@ -86,11 +79,8 @@ package struct Warning: Sendable {
 }
 
 extension Session {
-  private static let warningLimit = 10
-
   /// Prints a warning, or throws it if this session treats it as an error.
   package func warn(_ warning: Warning) throws(ShellError) {
-    if warning.severity == .warning, refuses(warning) { throw warning.problem }
     try warning.enforce(settings)
     show(warning)
   }
@@ -124,27 +114,9 @@ extension Session {
     throw ExitAfterReport(status: problem.status, summary: problem)
   }
 
-  private func refuses(_ warning: Warning) -> Bool {
-    switch warning.refusal {
-    case .always: true
-    case .strictOrTyped: settings.isStrict || isTypedAtPrompt
-    case .strict: settings.isStrict
-    case .typed: isTypedAtPrompt
-    case .never: false
-    }
-  }
-
   private func show(_ warning: Warning) {
     let problem = warning.problem
     if warning.repetition == .once, !script.recordShown(problem) { return }
-    if warning.repetition == .limited, !isTypedAtPrompt {
-      script[\.warningCount] += 1
-      let count = script[\.warningCount]
-      if count == Self.warningLimit + 1 {
-        console.writeErrorLine(Warning.label + "further warnings are not shown; pass --check --strict to list them")
-      }
-      if count > Self.warningLimit { return }
-    }
     var location = ""
     if let name = input.scriptName, let line = problem.line, let column = problem.column {
       location = "\(name):\(line):\(column): "

@@ -49,6 +49,6 @@ package enum LaunchAdvice {
   /// The remedy for an unknown command in a script whose file name suggests that it contains data instead.
   package static func remedy(forScriptNamed name: String) -> String? {
     let isData = [".yaml", ".yml", ".json", ".ndjson", ".env", ".properties"].contains(where: name.hasSuffix)
-    return isData ? "to load the keys in a data file, use `etch -c 'import FILE'`" : nil
+    return isData ? "to load the keys in a data file, use `-c 'import FILE'` instead of -f" : nil
   }
 }

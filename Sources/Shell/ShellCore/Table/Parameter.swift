@@ -24,6 +24,8 @@ package struct Parameter: Sendable {
   /// True if the prompt skips its check for a mistyped name. The command first requests the key exactly as typed, and
   /// looks for similar names only if that key is missing.
   private(set) var isTriedAsTyped = false
+  /// True if the command itself calls `refuseIfMissedKeys()`, so that a script needs no lookup before it runs.
+  private(set) var isCheckedAfterMiss = false
 
   /// The kind of word, which decides how it is checked and completed.
   package enum Kind: Sendable, Equatable {
@@ -124,6 +126,12 @@ package struct Parameter: Sendable {
   package static func prefix(optional: Bool = false) -> Parameter {
     var parameter = Parameter("prefix", .key, .reads, optional: optional)
     parameter.isPrefix = true
+    return parameter
+  }
+
+  package var checkedAfterMiss: Parameter {
+    var parameter = self
+    parameter.isCheckedAfterMiss = true
     return parameter
   }
 

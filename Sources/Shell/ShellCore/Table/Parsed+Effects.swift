@@ -14,5 +14,5 @@ extension CommandTable.Parsed {
   /// True if this line needs no node, for example because it works on local files.
   package var isOffline: Bool { command.place == .offline || (command.place == .nodeOrFile && effects.usesFiles) }
 
-  var usesNode: Bool { command.needsNode && !isOffline }
+  package var usesNode: Bool { command.needsNode && !isOffline }
 }

@@ -7,6 +7,7 @@ extension Session {
   /// Adds a remedy to the error if a script used syntax that only the prompt accepts.
   package func addingScriptSpelling(of statement: Statement, to error: ShellError) -> ShellError {
     let line = Runbook(in: self).read(statement).line
+    guard line.mistake == nil else { return error }  // Its remedy gives both meanings.
     var advised = error
     if settings.keepsGoing, isRefusedCondition(line) {
       advised.remedy = ShellError.remedyForConditionWhenKeepingGoing
@@ -16,6 +17,10 @@ extension Session {
         variables.findsProgram(name) && translator.translate(statement)[0].isChanged
         ? "to run the system's `\(name)`, put ! before it; to act on keys in a script, write it like this"
         : "only the prompt accepts this spelling; in a script, write it like this"
+      if let sign = line.refusedOperator {
+        let separator = sign.endsInSemicolon ? ";" : sign.text
+        advised.remedy = "if `\(separator)` is meant as text, quote it; otherwise write it like this"
+      }
       advised.usage = nil
       advised.commands = lines.map { "\(syntax: $0)" }
     } else if error.status == ExitStatus.commandNotFound,
@@ -25,7 +30,7 @@ extension Session {
     } else if error.status == ExitStatus.conditionFailed, !settings.expandsPatterns, error.remedy == nil,
       error.commands.isEmpty, readsDirectoryOrRevision(line)
     {
-      advised.remedy = "a script takes `DIR/` and `KEY@REVISION` literally, unless it has `:set patterns on`"
+      advised.remedy = "a script takes wildcards, `DIR/` and `KEY@REVISION` literally, unless it has `:set patterns on`"
     }
     return advised
   }
@@ -45,13 +50,13 @@ extension Session {
     return lines.compactMap { MisplacedCommand(in: $0, table, settings) }
   }
 
-  /// True if the line reads an unquoted key that looks like `DIR/` or `KEY@REVISION`.
+  /// True if the line reads an unquoted key that looks like a pattern, `DIR/` or `KEY@REVISION`.
   private func readsDirectoryOrRevision(_ line: Line) -> Bool {
     guard let parsed = try? line.command.get(), parsed.effects.isSubset(of: .readsKeys), let key = parsed.words.first
     else {
       return false
     }
-    return key.isBare && key.text.contains(/(\/|@-?\d+)$/)
+    return (key.hasActiveWildcard || (key.isBare && key.text.contains(/(\/|@-?\d+)$/)))
       && [.key, .pastKey].contains(parsed.command.parameters[0].kind)
   }
 

@@ -28,7 +28,7 @@ struct Translation {
   /// The typed command without a pasted program name and connection flags.
   var original: Statement { pasted?.statement ?? typed }
   var isChanged: Bool { meaning != .command || statement != original }
-  var isValid: Bool { meaning == .command && !line.isRejectedAtPrompt }
+  var isValid: Bool { meaning == .command && (try? line.validCommand()) != nil }
   /// The parsed command and those nested in it, as in `time get K`. Empty if the line does not parse.
   var layers: [CommandTable.Parsed] { (try? line.command.get().layers) ?? [] }
   var needsApproval: Bool { isChanged && !isCertain && makesChanges }

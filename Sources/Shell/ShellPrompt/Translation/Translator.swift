@@ -38,8 +38,8 @@ struct Translator: Sendable {
     return words.contains(where: \.mayHaveVariables) && table.beginsCommand(words[0].text)
   }
 
-  /// Whether a final `&&`, `||` or `|` continues the line. False if the operator is an argument of a valid command, as
-  /// in `grep -F |`. In a line pasted from Bash, it is never an argument.
+  /// Whether a final `&&`, `||` or `|` continues the line. False if the operator is part of an alias's definition.
+  /// In a line pasted from Bash, it never is.
   func awaitsNextLine(after line: Statement) -> Bool {
     guard let last = translate(line).last, last.isValid, last.pasted == nil else { return true }
     return last.statement.trailingOperator == nil
@@ -59,11 +59,8 @@ struct Translator: Sendable {
       translation.reasons.append(misread.reason)
       return translation
     }
-    let endsWithSemicolon = statement != translation.statement
-    // The parser warns about a stray semicolon, but not about one that is part of the syntax, as in `txn`.
-    let hasStraySemicolon = endsWithSemicolon && !translation.line.warnings.isEmpty
-    if translation.isValid, !hasStraySemicolon { return translation }
-    if endsWithSemicolon {
+    if translation.isValid { return translation }
+    if statement != translation.statement {
       translation.line = parse(statement)
       translation.reasons.append("the trailing semicolon was removed; to keep it, put the argument in quotes")
       if translation.isValid { return translation }
@@ -79,7 +76,7 @@ struct Translator: Sendable {
     return candidates.first { $0.statement != statement } ?? translation
   }
 
-  func parse(_ statement: Statement) -> Line { Line(statement, table, settings, variables) }
+  func parse(_ statement: Statement) -> Line { Line(statement, table, settings, variables, isTyped: true) }
 
   /// The possible meanings of the innermost command, such as the `ll` in `time ll`, best first.
   func candidates(for typed: Translation) -> [Translation] {

@@ -34,8 +34,6 @@ struct JudgedLine: Sendable {
   var directory = ""
   /// The programs that its output goes through, unchanged or to nothing.
   var pipe = ""
-  /// True if it works only with a warning.
-  var warns = false
 
   func names(_ key: String) -> Bool { names.contains { $0.hasSuffix("/") ? key.hasPrefix($0) : key == $0 } }
 }

@@ -17,16 +17,13 @@ extension LineSource {
     case 1: return line("del \(one(of: ["", "--prefix ", "-r "]))\(directory)$\(name)", directory + value) { _ in [:] }
     case 2: return line("del \(one(of: ["--prefix", "-r"])) $empty", key) { _ in nil }
     case 3: return line("revert \(key)$at", key) { _ in nil }
-    case 4 where isStrict || isTypedAtPrompt:
+    case 4:
       var above = line("del -r $dots", key) { _ in nil }
       above.directory = directory + "d/"
       return above
     default:
-      let isRefused = isStrict || isTypedAtPrompt
       let start = one(of: ["del --prefix", "del -r", "txn del --prefix"])
-      var wide = line("\(start) \(directory)$empty", directory) { isRefused ? nil : deleting($0.keys(with: directory)) }
-      wide.warns = !isRefused
-      return wide
+      return line("\(start) \(directory)$empty", directory) { _ in nil }
     }
   }
 

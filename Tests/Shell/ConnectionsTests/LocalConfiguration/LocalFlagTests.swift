@@ -40,7 +40,7 @@ struct LocalFlagTests {
     try Distribution.kubeadm.stage(on: machine, url: server.clientURL)
     let variables = ["ETCDCTL_ENDPOINTS": unusedURL, "ETCDCTL_CACERT": machine.root.file("missing")]
     #expect(try await machine.etch(["--local", "-c", "put a 1"], variables: variables).text == "OK\n")
-    #expect(try await machine.etch(["-c", "put a 2"], variables: ["ETCDCTL_LOCAL": "auto"]).text == "OK\n")
+    #expect(try await machine.etch(["-c", "put a 2"], variables: ["ETCDCTL_LOCAL": "auto"]).status == 128)
 
     try FileManager.default.removeItem(atPath: machine.root.file("etc/kubernetes/pki/apiserver-etcd-client.key"))
     try await expectRefusal(saying: "apiserver-etcd-client.key", "does not exist", "--cert and --key")

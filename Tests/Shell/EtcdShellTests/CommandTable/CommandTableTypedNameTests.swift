@@ -147,7 +147,7 @@ struct CommandTableTypedNameTests {
   @Test(
     "A mistake in a script gets a warning, and what may be intended only a note",
     arguments: [
-      ("del /app/*/db", 0, ":set patterns on"), ("# nothing", 0, "contains no commands"),
+      ("del /app/*/db", 128, ":set patterns on"), ("# nothing", 0, "contains no commands"),
       ("del -r /app --exclude secret", 128, "does not protect /app/secrets/db"),
       ("import backup.json --into /app --prune --exclude secret", 128, "does not protect /app/secrets/db"),
       (

@@ -56,17 +56,15 @@ struct CommandTableVariableTests {
 
   @Test(
     "An empty or odd variable never widens a write",
-    arguments: Command.names { $0.effects.contains(.writesKeys) && $0.keyParameter != nil && $0.name != "edit" },
-    TestTier.sample([true, false], every: 2))
-  func neverWidens(name: String, isStrict: Bool) async throws {
+    arguments: Command.names { $0.effects.contains(.writesKeys) && $0.keyParameter != nil && $0.name != "edit" })
+  func neverWidens(name: String) async throws {
     let stage = try await Stage(for: .named(name))
-    await stage.run("snapshot save backup.db\n:set strict \(isStrict ? "on" : "off")")
+    await stage.run("snapshot save backup.db")
     var before = try await reset(stage, from: try await stage.contents())
     var faults: [String] = []
     for write in TestTier.sample(writes(of: .named(name)), every: 3, for: name) {
       await stage.run("cd \(write.directory)")
-      // Only these two have a meaning of their own outside strict mode.
-      for value in Self.values where isStrict || value == "" || value == ".." {
+      for value in Self.values {
         stage.session.changeVariables { $0.setParameter(Array(value.utf8), as: "v") }
         let outcome = await stage.run(write.line)
         let after = try await stage.contents()
@@ -74,10 +72,8 @@ struct CommandTableVariableTests {
         let word = write.words[write.place]
         let widens = word.isKey && write.isOfMany && (value == "" || value == ".." && !write.directory.isEmpty)
         let isRight =
-          if widens, isStrict || word.text == "$v" && value == "" {
+          if widens {
             outcome.status != 0 && changed.isEmpty
-          } else if widens {
-            changed.isEmpty || outcome.errors.contains("warning: ")
           } else {
             changed.allSatisfy { write.names($0, with: value) }
           }

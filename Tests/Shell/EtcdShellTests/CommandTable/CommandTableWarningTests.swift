@@ -21,7 +21,7 @@ struct CommandTableWarningTests {
     for command in CommandTable.standard.commands where command.needsNode {
       // These are refused here anyway.
       if [.lab, .remote].contains(command.place) || command.place == .session && mode == .oneShot { continue }
-      stage.session.script.nodeWarning = Warning("this is the wrong node")
+      stage.session.script.nodeDoubt = .warning(Warning("this is the wrong node"))
       let outcome = await stage.run(example(of: command))
       #expect(outcome.errors.contains("the wrong node") && outcome.requests == [], "\(command.name): \(outcome.errors)")
     }

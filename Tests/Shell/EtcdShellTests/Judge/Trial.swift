@@ -57,7 +57,6 @@ struct Trial {
     if let lost = writes.first(where: overwritesOtherClient) { return "another client's write to \(lost.key) is lost" }
     if isDeclined { return failure != nil && errors.contains("nothing was written") ? nil : "a no must end the line" }
     if failure != nil { return mustSucceed ? "it has no reason to fail" : untrueAccount(of: writes) }
-    if line.warns, !errors.contains("warning: ") { return "it must warn" }
     switch line.meaning {
     case .prints(let lines): return wrongOutput(lines)
     case .history(let isPrefix): return wrongHistory(isPrefix: isPrefix)

@@ -119,7 +119,7 @@ struct LaunchTests {
     #expect(try endpoints(["ETCDCTL_PEERS": "a:1", "ETCDCTL_ENDPOINT": "b:1"]) == ["b:1"])
     #expect(try endpoints(["ETCDCTL_PEERS": "a:1", "ETCDCTL_ENDPOINTS": "c:1"]) == ["c:1"])
     #expect(
-      try Launch.parse("get a", ["ETCDCTL_PEERS": "a:1"]).warnings.map(\.problem.message)
+      try Launch.parse("--endpoints b:1 get a", ["ETCDCTL_PEERS": "a:1"]).warnings.map(\.problem.message)
         == ["ETCDCTL_PEERS is ignored unless ETCDCTL_API=2; use ETCDCTL_ENDPOINTS"])
   }
 

@@ -7,13 +7,17 @@ import Testing
 @testable import ShellCore
 @testable import ShellTestSupport
 
-@Suite("A script does what the prompt does with a line, or says that it doesn't", .timeLimit(.minutes(10)))
+@Suite("A script does what the prompt does with a line, or refuses it", .timeLimit(.minutes(10)))
 struct CarryOverTests {
   private static let keys = ["/app/port", "/app/leased", "/app/json", "/app/missing", "/new"]
   private static let commands = [
     "put KEY 7", "put KEY 7 --if-absent", "put KEY 7 --ttl 600", "del KEY", "del /app/p*", "rm KEY", "rm -rf /app",
     "rm /app/port /app/json", "cp KEY /copy", "mv KEY /moved", "get KEY", "cat KEY", "cd /app", "put port 9", "echo a",
     "let v = echo 1", "assert version(KEY) = 0", "lock /l true", "lock /l false", "lock /l -- true", "ls /app",
+    "del /app/", "del -r /app/$empty", "put /app/$empty/a 1", "put KEY $word", "put KEY $unset", "put KEY $(date)",
+    "put KEY `date`", #"put KEY {"a": "$word"}"#, #"put KEY {"\$a": 1}"#, #"put KEY {"$a": 1}"#, "put KEY <file",
+    "put KEY >=1", "put KEY 1 2>/dev/null", "set readonly on", "mv KEY .", "assert value(KEY) < 9",
+    "assert version(/app/*) = 0", "txn if version(/app/) = 0 then put KEY 1", "$word KEY",
   ]
   private static let pipelines = [
     "get KEY | put KEY", "get KEY | tr 8 9 | put KEY", "cat KEY | sed s/8/88/ | cat | put KEY",
@@ -36,7 +40,13 @@ struct CarryOverTests {
     let stage = try Stage(on: node, mode: mode)
     stage.session.script.reviewer = FileReviewer()
     try await stage.session.run(
-      lines: ":set patterns on\nput /app/port 80\nput /app/leased 81 --ttl 600\nput /app/json {\"port\": 82}")
+      lines: """
+        put /app/port 80
+        put /app/leased 81 --ttl 600
+        put /app/json {"port": 82}
+        let empty = echo
+        let word = echo del
+        """)
     let outcome = await stage.run(lines)
     await stage.session.jobs.stopAll()
     let kvs = try await node.range(RangeRequest(.all)).kvs
@@ -55,6 +65,18 @@ struct CarryOverTests {
     #expect(errors.contains(remedy) && !errors.contains("write it like this"), "\(errors)")
   }
 
+  @Test(
+    "Only literal wildcards, and the guards that need a lookup before a successful write, differ",
+    arguments: [
+      "put /app/* 1", "put '/app/p*' 1\ndel /app/p*", "put app/port 1", "mv /app/port /app",
+      "put /app/ 1\ndel /app/",
+    ])
+  func differences(lines: String) async throws {
+    let (outcome, keys) = try await run(lines, in: .script)
+    #expect(outcome.status == 0, "\(outcome.errors)")
+    #expect(try await run(lines, in: .prompt).keys != keys)
+  }
+
   @Test("Generated lines leave the same keys, values and leases")
   func generated() async throws {
     var random = SeededGenerator(seed: TestSeed.make())
@@ -71,15 +93,14 @@ struct CarryOverTests {
         let retry = try await run(offered, in: .script)
         // The prompt's user agrees to every question, but a script must refuse.
         let needsAnswer = retry.outcome.status != 0 && retry.outcome.errors.contains("use `put --yes`")
-        #expect(retry.keys == typed || needsAnswer, "\(line)\n\(offered)")
+        // Each offered line is a line of a script, which may refuse a wildcard or a document.
+        let isRefused = retry.outcome.errors.contains(/takes wildcards|no key is named|there is no variable/)
+        #expect(retry.keys == typed || needsAnswer || isRefused, "\(line)\n\(offered)")
       } else if keys == typed {
         counts[keys == untouched ? "no change" : "same change", default: 0] += 1
-      } else if outcome.status != 0 {
-        counts["refused", default: 0] += 1
-        #expect(keys == untouched, "\(line)")
       } else {
-        counts["noted", default: 0] += 1
-        #expect(outcome.errors.contains(/is treated as text here|is passed to the program/), "\(line)")
+        counts["refused", default: 0] += 1
+        #expect(outcome.status != 0 && keys == untouched, "\(line)")
       }
     }
     print("lines as scripts: \(counts)")

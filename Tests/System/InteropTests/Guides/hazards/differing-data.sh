@@ -1,7 +1,7 @@
 # CORRUPT names the member that differs from the majority, and the remedy compares at one revision
 
-etch -c 'put key right' -c 'snapshot save right.db'
-etch -c 'put key wrong' -c 'snapshot save wrong.db'
+etch --nodes 1 -c 'put key right' -c 'snapshot save right.db'
+etch --nodes 1 -c 'put key wrong' -c 'snapshot save wrong.db'
 for name in n1 n2 n3; do
   etcdutl snapshot restore "$([ $name = n3 ] && echo wrong || echo right).db" --name $name --data-dir $name \
     --initial-cluster "$(cluster n1 n2 n3)" --initial-advertise-peer-urls "$(peer $name)"
