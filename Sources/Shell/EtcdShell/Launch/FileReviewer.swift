@@ -4,14 +4,12 @@ import ShellInput
 import ShellLanguage
 import ShellPrompt
 
-/// Checks a script that contains etcdctl lines before it runs. Also adds advice to errors from prompt-only syntax.
+/// Checks a file before it runs. Also adds advice to errors from prompt-only syntax.
 struct FileReviewer: ScriptReviewer {
   func preflight(_ readers: [ScriptReader], in session: Session) async -> Int32 {
-    for reader in readers where await reader.lookForClientLines(session.table) {
-      var preflight = ScriptPreflight(for: session)
-      return await preflight.run(readers)
-    }
-    return ExitStatus.success
+    for reader in readers { await reader.lookForClientLines(session.table) }
+    var preflight = ScriptPreflight(for: session)
+    return await preflight.run(readers)
   }
 
   func advising(_ error: ShellError, about statement: Statement, in session: Session) -> ShellError {
@@ -20,20 +18,31 @@ struct FileReviewer: ScriptReviewer {
 }
 
 extension ScriptReader {
-  /// True if a quick scan finds a line that seems to run etcdctl or etch. False for a pipe, which can't be reread.
-  /// Such a line also sets `looksLikeShellScript`.
-  @discardableResult
-  func lookForClientLines(_ table: CommandTable) async -> Bool {
+  /// Sets `looksLikeShellScript` if a statement runs etcdctl or etch. Does nothing for a pipe, which can't be reread.
+  func lookForClientLines(_ table: CommandTable) async {
+    guard await mayHaveClientLines(table), let copy = makeCopy() else { return }
+    // Read the statements, because the line may be part of a value.
+    copy.use(table.systemLineRule())
+    do {
+      while let statement = try await copy.nextStatement() {
+        if case .own = LineKind(statement, table, Settings()) { continue }
+        looksLikeShellScript = true
+        return
+      }
+    } catch {
+      looksLikeShellScript = true  // etch can't read the text, but Bash may.
+    }
+  }
+
+  /// True if a quick scan finds a line that seems to run etcdctl or etch.
+  private func mayHaveClientLines(_ table: CommandTable) async -> Bool {
     guard let copy = makeCopy() else { return false }
     while !Task.isCancelled {
       copy.takeBufferedLines { !Self.mayNameClient($0) }  // Quickly skips the buffered lines that can't match.
       guard let line = try? await copy.nextLine(prompt: "") else { break }
       guard line.withUnsafeBytes(Self.mayNameClient) else { continue }
       let isCommentOrShellLine = "#!".utf8.contains(line.trimmed.first ?? 0)
-      if !isCommentOrShellLine, LineKind.callsClient(line, table) {
-        looksLikeShellScript = true
-        return true
-      }
+      if !isCommentOrShellLine, LineKind.callsClient(line, table) { return true }
     }
     return false
   }

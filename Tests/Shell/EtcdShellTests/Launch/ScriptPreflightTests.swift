@@ -1,12 +1,13 @@
 import TestSupport
 import Testing
 
-@Suite("A usage error is found before a runbook starts", .timeLimit(.minutes(5)))
+@Suite("A usage error is found before a file starts", .timeLimit(.minutes(5)))
 struct ScriptPreflightTests {
   private let folder = TemporaryFolder()
 
   private func run(_ lines: String, as command: String = "etch --nodes 1 -f job") async throws -> Program.Output {
-    try folder.write("etcdctl put /ran 1\n\(lines)\n", to: "job")
+    try folder.write("put /ran 1\n\(lines)\n", to: "job")
+    try folder.write("echo a\nputt /a 1\n", to: "bad")
     return try await folder.bash(command)
   }
 
@@ -16,7 +17,9 @@ struct ScriptPreflightTests {
       "etcdctl del /a /b --prefix", "del /a /b", "get -r /a /b", "etcdctl watch /a /b --prefix -- true",
       "etcdctl put /a 1 --ignore-value", "put /a 1 --if-absent --if-rev 2", "etcdctl lease grant soon", "grep 'a('",
       "etcdctl elect e", "ls -r --prefix /a", "etcdctl snapshot restore a.db --mark-compacted",
-      "cd /ran\netcdctl get /a --keys-only --count-only", "put /a 2 --ttl 30s --ignore-lease",
+      "etch cd /ran\netcdctl get /a --keys-only --count-only", "put /a 2 --ttl 30s --ignore-lease",
+      "putt /b 1", "put /b $unset", "put /b 1;", "put /b 1 2", "txn\n\nput /b it's\n\n\nputt /b 1",
+      "put /b <<E\n1\nE \nE",
       "role grant-permission r read /a /b --prefix", "export /ran out --format folder --prune --exclude x",
     ])
   func caught(lines: String) async throws {
@@ -25,7 +28,7 @@ struct ScriptPreflightTests {
     let real = try await run(script, as: "cat job | etch --nodes 1")
     let message = try #require(real.errorText.firstMatch(of: /(?m)^\S+:\d+:\d+(: .*)/)).1
     #expect(real.text.hasPrefix("OK\n"))
-    for command in ["etch --nodes 1 -f job", "etch --check -f job"] {
+    for command in ["etch --nodes 1 -f job", "etch --nodes 1 < job", "etch --check -f job"] {
       let checked = try await run(script, as: command)
       #expect(
         checked.status == real.status && checked.text.isEmpty && checked.errorText.contains(message), "\(checked)")
@@ -37,6 +40,10 @@ struct ScriptPreflightTests {
     "assert --fails put /ran 2 --if-absent", "put /ran 2\ndiff /ran 2 3\nlog /ran 2",
     "etcdctl get /ran --count-only -w fields", "etcdctl del /a /b --range", "repeat 0 put /b 1 --ttl 0",
     "role add r\nrole grant-permission r read '' /b --prefix",
+    "txn\nmod(\"/ran\") > \"0\"\n\nput /b it's\n\nfail\n\nput /c 1", "user add joe --interactive=false\nsecret",
+    "import -\n{\"a\": 1}", "!echo 'let v = echo 1' > more\nsource more\nput /b $v",
+    "put /doc <<'E'\netcdctl get /a\nE\ncp /doc /copy", "assert --fails :set output none",
+    "assert --fails source bad", "let d = echo /ran\ndel -r $d/x",
     "alias g get /ran --min-mod-rev 2 --max-mod-rev $n\nlet n = echo 9\nrepeat 2 g",
   ])
   func letThrough(lines: String) async throws {
@@ -48,6 +55,13 @@ struct ScriptPreflightTests {
   func commandSubstitutionIsNoLiteral(line: String) async throws {
     let errors = try await folder.bash("etch --nodes 1 -c '\(line)'").errorText
     #expect(errors.contains("`let NAME = COMMAND`") && !errors.contains("echo"), "\(errors)")
+  }
+
+  @Test("An empty variable is found before the first line, and a dry run may write in read-only mode")
+  func settings() async throws {
+    let refused = try await run("del --prefix /t/$name", as: "etch --nodes 1 -v name= -f job")
+    #expect(refused.status == 128 && refused.text.isEmpty, "\(refused)")
+    #expect(try await run(":set readonly on\nput /a $v", as: "etch --nodes 1 -v v=1 --dry-run -f job").status == 0)
   }
 
   @Test func keepGoingStillRunsTheOtherLines() async throws {
