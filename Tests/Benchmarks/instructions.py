@@ -32,9 +32,14 @@ def for_each(count: Callable[[int], int], few: int, many: int) -> float:
     return (count(many) - count(few)) / (many - few)
 
 
+def piped(file: pathlib.Path, command: Command) -> Command:
+    """etch checks a file before it runs, even on standard input, so the lines come through a real pipe."""
+    return ["sh", "-c", 'cat "$0" | "$@"', file, *command]
+
+
 def script(etch: pathlib.Path, work: pathlib.Path, puts: int) -> int:
     report = work / f"script-{puts}"
-    run([*counting(report), etch], stdin=write_keys(work / "puts.etch", puts)).require_count(b"OK\n", puts)
+    run(piped(write_keys(work / "puts.etch", puts), [*counting(report), etch])).require_count(b"OK\n", puts)
     return total(report)
 
 
@@ -49,7 +54,7 @@ def piped_put(etch: pathlib.Path, work: pathlib.Path) -> float:
 def piped_line(lines: Script, etch: pathlib.Path, work: pathlib.Path) -> float:
     def count(puts: int) -> int:
         report = work / f"lines-{puts}"
-        run([*counting(report), etch], stdin=lines.write(work / "lines.etch", puts)).require_count(b"OK\n", puts)
+        run(piped(lines.write(work / "lines.etch", puts), [*counting(report), etch])).require_count(b"OK\n", puts)
         return total(report)
     return for_each(count, 500, 4_500)
 
