@@ -7,7 +7,7 @@ extension Tokenizer {
     countLines(of: possibleJSON)
     possibleJSON.replaceWindowsLineEnds()
     current = possibleJSON
-    template = Word.Template(json: possibleJSON)
+    template = Word.Template(json: possibleJSON).map { ($0, possibleJSON.count) }
     verbatim = possibleJSON
     possibleJSON = []
     countBeforeQuote = 0  // No unquoted bytes precede it.

@@ -71,8 +71,8 @@ public struct Tokenizer {
   var possibleJSON: [UInt8] = []
   /// True while `possibleJSON`, which wasn't JSON after all, is tokenized again as ordinary words.
   var isRereading = false
-  /// The kind of JSON that begins the current word, if that JSON contains a `$`.
-  var template: Word.Template?
+  /// The kind and length of the JSON that begins the current word, if that JSON contains a `$`.
+  var template: (kind: Word.Template, count: Int)?
   /// True if the last piece of input ended inside quotes, with a carriage return that may be half of a line end.
   var isAfterQuotedReturn = false
   private var tail: Statement.Tail?  // The part of the statement from its first pipe or redirection on.
@@ -517,6 +517,8 @@ public struct Tokenizer {
       current, line: wordStart.line, column: wordStart.column, origin: countBeforeQuote == nil ? .bare : .quoted,
       endsBare: countBeforeQuote == nil || current.count > countAtQuoteEnd)
     variables.end(at: current.count)
+    // A template covers its whole word, so it would ignore further quotes after the JSON.
+    if let template = template.take(), template.count == countAtQuoteEnd { word.template = template.kind }
     if countBeforeQuote != nil {
       // The carriage return of a Windows line end has already been read.
       if case .carriageReturn = mode, verbatim.last == UInt8(ascii: "\r") { verbatim.removeLast() }
@@ -527,7 +529,6 @@ public struct Tokenizer {
     }
     if !variables.found.isEmpty { word.variableParts = variables.found }
     variables = VariableParts()
-    word.template = template.take()
     current = []
     if losesCharacters { word.markLostCharacters() }
     losesCharacters = false

@@ -77,11 +77,9 @@ extension Word {
   public mutating func enableTemplateVariables() {
     guard let template = template.take(), template != .string else { return }
     let backslash = UInt8(ascii: "\\")
-    guard bytes.contains(backslash) else {
-      variableParts = [bytes.indices]
-      return
-    }
-    let isJSON = JSONExtent.begins(with: bytes.trimmed.first)
+    variableParts = [bytes.indices]
+    guard bytes.contains(backslash) else { return }
+    let isJSON = isJSONWithVariables
     var rest = bytes[...]
     var text: [UInt8] = []
     var parts: [Range<Int>] = []

@@ -1,8 +1,11 @@
-import ShellPrompt
+import Essentials
 import EtcdAPI
+import KeyCommands
+import Keyspace
 import ShellCore
 import ShellInput
 import ShellLanguage
+import ShellPrompt
 import ShellTerminal
 
 /// `--check`: finds the mistakes in a script without a cluster.
@@ -84,9 +87,9 @@ struct ScriptCheck {
 
   /// Throws the line's first mistake.
   private func check(_ line: Line) async throws {
-    let placeholderWords = session.wordsUsingLetResults(in: line.statement)  // See `assignPlaceholder`.
+    let placeholderWords = session.wordsUsingLetResults(in: line.statement)  // See `imitate`.
     // Define the variable even if its `let` is invalid, so that later uses don't cause further errors.
-    defer { session.assignPlaceholder(for: line) }
+    defer { session.imitate(line) }
     var mistakes: [any Error] = line.mistake.map { [$0] } ?? []
     // Simulate even a refused command, so that it consumes its input lines and they aren't checked as commands.
     do {
@@ -159,9 +162,18 @@ struct ScriptCheck {
 }
 
 extension Session {
-  /// Sets the variable of a `let` that isn't run to `1`, which is valid as a number, a duration and a lease ID.
-  func assignPlaceholder(for line: Line) {
-    if let name = line.assignedName { changeVariables { $0.keep(Array("1".utf8), revision: 1, as: name) } }
+  /// Applies a `let` or `cd` that isn't run. The variable becomes `1`, which is valid as a number, a duration and a
+  /// lease ID.
+  func imitate(_ line: Line) {
+    if let name = line.assignedName {
+      changeVariables { variables in
+        variables.keep(Array("1".utf8), revision: 1, as: name)
+        variables.hasPlaceholders = true
+      }
+    }
+    guard let parsed = try? line.command.get(), parsed.command === Command.changeDirectory else { return }
+    let directory = parsed.words.first.map { DirectoryPath.prefix(of: Data(viewpoint.directory($0.bytes))) }
+    changeDirectory(to: Array(directory ?? Data()))
   }
 
   /// The words that use the result of a `let`.

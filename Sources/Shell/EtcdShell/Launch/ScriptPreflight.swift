@@ -38,6 +38,7 @@ struct ScriptPreflight {
     ) { _ in throw CancellationError() }
     session.changeVariables { $0 = real.variables }
     session.script.exported = real.script.exported
+    session.changeDirectory(to: real.viewpoint.directory)
   }
 
   /// Reports the first refusal, and returns its exit status.
@@ -52,7 +53,10 @@ struct ScriptPreflight {
   private mutating func stop() { isOver = true }
 
   private mutating func read(_ original: ScriptReader) async {
-    guard !session.script.skippedSteps.writes(original.name), let reader = original.makeCopy() else { return stop() }
+    // An earlier line may write the file.
+    let skipped = session.script.skippedSteps
+    let mayChange = original.size != nil && (skipped.hasPrograms || skipped.writes(original.name))
+    guard !mayChange, let reader = original.makeCopy() else { return stop() }
     var runbook = Runbook(in: session, for: original)  // Checks lines that were pasted from a shell script.
     reader.use(session.systemLineRule)
     session.push(session.input(of: reader))
@@ -107,19 +111,22 @@ struct ScriptPreflight {
       isConnectionKnown = false
       runbook.connected = nil
     }
-    defer { session.assignPlaceholder(for: line) }
+    defer { session.imitate(line) }
     // Stop without an error if the placeholder for a `let` result may be what makes the line invalid.
     if usesResults, case .failure(let error) = line.command, !line.failsForAnyValues(with: error) { return stop() }
     guard try await runbook.admit(line, of: kind) else { return }
     do {
       let parsed = try line.validCommand()
       try Guards(of: session).checkForm(of: parsed, isCaptured: false)
-      if !usesResults, isPastedClientLine || isAtTopLevel {
-        try checkOptions(of: parsed)
-        if parsed.effects.writes { try Guards(of: session).checkKeys(of: parsed, mayWrite: true) }
+      if !usesResults, isPastedClientLine || isAtTopLevel { try checkOptions(of: parsed) }
+      if !usesResults, isAtTopLevel, parsed.effects.writes {
+        try Guards(of: session).checkKeys(of: parsed, mayWrite: true)
       }
-      if parsed.command === Command.txn, parsed.mayReadNextLines, !mayBeInInputLines {
-        return try await skipTransaction(in: reader)
+      if parsed.command === Command.txn, !mayBeInInputLines {
+        if parsed.mayReadNextLines { return try await checkTransaction(in: reader) }
+        if let document = parsed.words.first, document.origin == .hereDocument, document.template != nil {
+          try await checkTransaction(in: ScriptReader(name: "", text: document.bytes, line: document.line + 1))
+        }
       }
       // A command inside another one may be expected to fail, or may never run.
       if parsed.layers.dropFirst().contains(where: changesHowLinesAreRead) { return stop() }
@@ -135,10 +142,24 @@ struct ScriptPreflight {
       .checkOptions()
   }
 
-  /// Skips the three parts of a transaction, each of which ends with an empty line.
-  private func skipTransaction(in reader: ScriptReader) async throws {
+  /// Reads the three parts of a transaction, each of which ends with an empty line. Throws for an unset variable.
+  private func checkTransaction(in reader: ScriptReader) async throws {
     for _ in 1...3 {
-      while let line = try await reader.nextLine(prompt: ""), !line.trimmed.isEmpty {}
+      while let line = try await reader.nextLine(prompt: ""), let first = line.trimmed.first {
+        guard first != UInt8(ascii: "#"), var words = try? RequestLine(line, takesVariables: true).words() else {
+          continue
+        }
+        // A comparison splits into other words than a request, so treat its value as a password.
+        let command = ["put", "get", "del"].contains(words[0].text) ? [] : [Word("put"), Word("password")]
+        for index in words.indices {
+          words[index].line = reader.lineNumber
+          var word = words[index]
+          word.enableTemplateVariables()
+          guard word.references.contains(where: { session.variables.values[$0.name] == nil }) else { continue }
+          _ = try session.expandingVariables(
+            in: words[index], after: command.isEmpty ? Array(words[..<index]) : command)
+        }
+      }
     }
   }
 

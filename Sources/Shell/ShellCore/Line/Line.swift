@@ -26,14 +26,10 @@ package struct Line: Sendable {
   /// The words with the alias and the variables replaced, as far as they were read.
   let words: [Word]
 
-  /// - Parameters:
-  ///   - variables: nil if they are not known, which leaves each `$NAME` as it is.
-  ///   - isTyped: true if a person has typed the statement at the prompt.
-  package init(
-    _ statement: Statement, _ table: CommandTable, _ settings: Settings, _ variables: Variables? = nil,
-    isTyped: Bool = false
-  ) {
-    var reader = LineReader(statement, table, settings, variables, isTyped: isTyped)
+  /// - Parameter expander: nil if the variables are not known, which leaves each `$NAME` as it is.
+  package init(_ statement: Statement, _ table: CommandTable, _ settings: Settings, _ expander: VariableExpander? = nil)
+  {
+    var reader = LineReader(statement, table, settings, expander)
     do throws(ShellError) {
       try reader.refuseSpaceAfterBackslash()
       var parsed = try reader.command(from: 0)

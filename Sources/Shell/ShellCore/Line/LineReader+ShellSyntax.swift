@@ -10,7 +10,7 @@ extension LineReader {
     let isComparison = index > 0 && words[index - 1].bytes.last == UInt8(ascii: ")")  // As in `mod(/a) >3`.
     let takesNodeGroups = command?.parameters.contains { $0.kind == .nodeGroups } == true
     if let sign = word.attachedOperator, !isComparison, !takesNodeGroups {
-      return .attachedOperator(sign, in: word, isSecret: table.isSecret(wordAt: index, in: words))
+      return .attachedOperator(sign, in: word, isSecret: expander?.mayBeSecret(at: index, in: words) ?? true)
     }
     if beginsBackticks(at: index) { return .commandSubstitution("backticks", in: word) }
     if let expansion = word.expansion { return expansion }

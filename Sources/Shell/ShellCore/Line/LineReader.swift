@@ -25,13 +25,11 @@ struct LineReader {
   /// The number of words between `let` and its command: `NAME` and `=`.
   static let assignmentWordCount = 2
 
-  init(
-    _ statement: Statement, _ table: CommandTable, _ settings: Settings, _ variables: Variables?, isTyped: Bool = false
-  ) {
+  init(_ statement: Statement, _ table: CommandTable, _ settings: Settings, _ expander: VariableExpander?) {
     self.statement = statement
     self.table = table
     self.settings = settings
-    expander = variables.map { VariableExpander(variables: $0, keepsDocuments: isTyped && !settings.isStrict) }
+    self.expander = expander
     words = statement.words
   }
 
@@ -280,7 +278,7 @@ struct LineReader {
       if let next = rest.dropFirst().first, next.sign == nil || next.sign == .read {
         throw .badArguments("only one file can follow <", at: next)
       }
-      try expandVariables(in: &first, at: index + 1, for: nil)
+      first = try expandedWord(at: index + 1, for: nil)
       first.bytes = HomePath.expanded(first.bytes, in: first)
       return rest.count > 1 ? try redirection(at: index + 2, input: first) : Redirection(input: first)
     }
@@ -323,20 +321,17 @@ struct LineReader {
       guard words[index].mayHaveVariables || words[index].mayBeShellSyntax else { continue }
       // The system shell reads variables from its environment. Expanding them here would run their values as code.
       if command?.runsSystemLine == true { continue }
-      var word = words[index]
-      try expandVariables(in: &word, at: index, for: command)
-      words[index] = word
+      words[index] = try expandedWord(at: index, for: command)
     }
   }
 
-  private mutating func expandVariables(in word: inout Word, at index: Int, for command: Command?) throws(ShellError) {
+  private mutating func expandedWord(at index: Int, for command: Command?) throws(ShellError) -> Word {
     if mistake == nil { mistake = mistake(inWordAt: index, of: command) }
     // A transaction's here-document is expanded later, word by word, so that a variable's value cannot add a word.
-    if word.origin == .hereDocument, command?.syntax == .requests { return }
-    guard word.mayHaveVariables else { return }
+    let isForLater = words[index].origin == .hereDocument && command?.syntax == .requests
+    guard let expander, words[index].mayHaveVariables, !isForLater else { return words[index] }
     do {
-      try expander?.expand(
-        &word, isSecret: { [table, words] in table.isSecret(wordAt: index, in: words) }, in: statement)
+      return try expander.expanded(at: index, in: words, of: statement)
     } catch {
       isVariableMissing = true
       throw error

@@ -71,6 +71,8 @@ package struct SystemLine: Sendable {
 
   /// The first `$NAME` that is not set, but resembles one of etch's variables.
   func mistypedName(in variables: Variables) -> String? {
+    // These builtins may set any variable.
+    if outline.commands.contains(where: { [".", "eval", "source"].contains($0.name) }) { return nil }
     let names = outline.tokens.flatMap(\.variables).filter { $0.range.count > $0.name.utf8.count }.map(\.name)
     return names.first { isUnset($0, variables) && variables.name(similarTo: $0) != nil }
   }

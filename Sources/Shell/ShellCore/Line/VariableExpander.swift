@@ -3,33 +3,52 @@ import ShellFlags
 import ShellLanguage
 
 /// Replaces the variables in the words of a line, and in the lines that a command such as `txn` reads.
-struct VariableExpander {
+package struct VariableExpander {
   let variables: Variables
+  let table: CommandTable
+  /// The current directory, which may make a key's name secret.
+  let directory: [UInt8]
   /// True at the prompt, where a pasted document that names no known variable is stored as written.
   let keepsDocuments: Bool
 
   /// The members of JSON Schema and OpenAPI documents that look like variables.
   private static let schemaKeywords: Set = ["id", "ref", "schema"]
 
-  /// - Parameters:
-  ///   - isSecret: tells whether the word may be a password, of which an error must show no part.
-  ///   - statement: the line that has the word, for the remedy; nil if the word is a command's input.
-  func expand(_ word: inout Word, isSecret: () -> Bool, in statement: Statement?) throws(ShellError) {
-    let isTemplate = word.template != nil
-    let isDocument = word.template == .json || word.origin == .hereDocument
+  package init(_ variables: Variables, _ table: CommandTable, directory: [UInt8] = [], keepsDocuments: Bool = false) {
+    self.variables = variables
+    self.table = table
+    self.directory = directory
+    self.keepsDocuments = keepsDocuments
+  }
+
+  /// Returns the word at `index` with its variables replaced. The words before it must have been expanded.
+  ///
+  /// - Parameter statement: the line as it was typed; nil if the words are a command's input.
+  func expanded(at index: Int, in words: [Word], of statement: Statement?) throws(ShellError) -> Word {
+    let typed = words[index]
+    var word = typed
     word.enableTemplateVariables()
     let references = word.references
-    if keepsDocuments, isDocument, references.allSatisfy({ variables.values[$0.name] == nil && getenv($0.name) == nil })
-    {
-      word.variableParts = []
-      return
+    if keepsDocuments, typed.template == .json || typed.origin == .hereDocument {
+      let namesVariable = references.contains { variables.values[$0.name] != nil || getenv($0.name) != nil }
+      // Without any `$NAME`, a script accepts the document too, so `\$` must mean the same here.
+      if !namesVariable { return references.isEmpty ? word : typed }
     }
-    if isTemplate, let mistake = word.expansionInDocument { throw mistake }
+    if typed.template == .text, let mistake = word.expansionInDocument { throw mistake }
     for (name, place) in references {
       if Self.schemaKeywords.contains(name), word.isMemberName(at: place) { throw keywordError(name, in: word) }
-      if variables.values[name] == nil { throw unsetError(name, in: word, isSecret: isSecret(), statement) }
+      guard variables.values[name] == nil else { continue }
+      throw unsetError(name, in: word, isSecret: mayBeSecret(at: index, in: words), statement)
     }
     try variables.replace(in: &word, references, keepingJSON: true)
+    return word
+  }
+
+  /// True if the word may be a password, of which an error must show no part. Its `$NAME` counts as text, which it may be.
+  func mayBeSecret(at index: Int, in words: [Word]) -> Bool {
+    if words[..<index].contains(where: { !$0.valueParts.isEmpty }), variables.hasPlaceholders { return true }
+    let finder = SecretFinder(table: table, directory: directory)
+    return finder.secrets(in: words.map { Word($0.bytes) }).contains { $0.index == index }
   }
 
   private func keywordError(_ name: String, in word: Word) -> ShellError {
@@ -39,7 +58,7 @@ struct VariableExpander {
   }
 
   private func unsetError(_ name: String, in word: Word, isSecret: Bool, _ statement: Statement?) -> ShellError {
-    guard !isSecret || getenv(name) != nil else {
+    guard !isSecret || getenv(name) != nil || variables.name(similarTo: name) != nil else {
       return .badArguments(
         "this argument has a $NAME that is not a variable",
         remedy: "to set the variable, use `-v NAME=VALUE` or `let`; \(word.adviceToKeepDollars)", at: word)
@@ -55,14 +74,14 @@ struct VariableExpander {
 }
 
 extension Statement {
-  /// The statement with a word in quotes; nil if that is too long for a message.
+  /// The statement with its last word in quotes. Nil for another word, and for a line that is longer than a command, a
+  /// key and a value, because it may have a password elsewhere.
   fileprivate func text(quoting word: Word) -> String? {
-    guard words.allSatisfy({ $0.origin != .hereDocument && $0.bytes.count < 80 }),
-      let index = commandWords.firstIndex(where: { $0.hasPosition(of: word) && $0.bytes == word.bytes })
-    else { return nil }
-    var quoted = self
-    quoted.words[index] = Word(word.bytes, origin: .quoted)
-    return quoted.text.count <= 100 ? quoted.text : nil
+    guard words.count <= 3, let last = words.last, last.bytes == word.bytes, last.origin != .hereDocument else {
+      return nil
+    }
+    let quoted = Statement(words: words.dropLast() + [Word(word.bytes, origin: .quoted)]).text
+    return quoted.count <= 100 ? quoted : nil
   }
 }
 
@@ -86,22 +105,18 @@ extension Word {
   }
 }
 
-extension CommandTable {
-  /// True if the word at `index` may be a secret. Its `$NAME` counts as text, which it may be.
-  func isSecret(wordAt index: Int, in words: [Word]) -> Bool {
-    SecretFinder(table: self).secrets(in: words.map { Word($0.bytes) }).contains { $0.index == index }
-  }
-}
-
 extension Session {
   /// Expands the variables in a word that a command has read as input.
   ///
   /// - Parameter command: the words before it, such as `put KEY`, which tell whether the word is a secret.
   package func expandingVariables(in word: Word, after command: [Word]) throws(ShellError) -> Word {
     guard word.mayHaveVariables else { return word }
-    var expanded = word
-    let expander = VariableExpander(variables: variables, keepsDocuments: isTypedAtPrompt && !settings.isStrict)
-    try expander.expand(&expanded, isSecret: { table.isSecret(wordAt: command.count, in: command + [word]) }, in: nil)
-    return expanded
+    return try expander.expanded(at: command.count, in: command + [word], of: nil)
+  }
+
+  var expander: VariableExpander {
+    VariableExpander(
+      variables, table, directory: viewpoint.directory,
+      keepsDocuments: isTypedAtPrompt && !settings.isStrict)
   }
 }

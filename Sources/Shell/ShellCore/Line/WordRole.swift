@@ -23,7 +23,7 @@ extension CommandTable {
   ) -> WordRole {
     // Marked as quoted, so that the word is never read as an operator.
     let statement = Statement(words: Array(words) + [Word(word, origin: .quoted)])
-    var reader = LineReader(statement, self, settings, variables)
+    var reader = LineReader(statement, self, settings, variables.map { VariableExpander($0, self) })
     return (try? reader.roleOfLastWord(entersDefinitions: entersDefinitions)) ?? .unknown
   }
 }

@@ -71,10 +71,15 @@ extension Runbook {
       Self.changingCommands.contains(first.text)
     else { return nil }
     let name = first.text
-    let forBash = ["cd": "write the full path of each file", "set": "remove the line"][name] ?? "put ! before the line"
+    // A line that begins with `etch` ignores the current directory, so `etch cd` would be no repair.
+    let remedy =
+      switch name {
+      case "cd": "remove the line, and write the full name of each key and file"
+      case "set": "for a key, write `etch set` and its full name; otherwise, remove the line"
+      default: "for keys, write `etch \(name)` and their full names; for files, put ! before the line"
+      }
     return .badArguments(
-      "in a script with lines for Bash, `\(name)` may be Bash's command or etch's",
-      remedy: "for keys, write `etch \(name)`; otherwise, \(forBash)", at: first)
+      "in a script with lines for Bash, `\(name)` may be Bash's command or etch's", remedy: remedy, at: first)
   }
 
   /// Describes how an accepted pipe or redirection behaves differently than in Bash; nil if it doesn't.

@@ -10,7 +10,7 @@ extension Session {
 
   /// Reads a statement with the session's aliases and variables.
   package func line(_ statement: Statement) -> Line {
-    plainLine(statement) ?? Line(statement, table, settings, variables, isTyped: isTypedAtPrompt)
+    plainLine(statement) ?? Line(statement, table, settings, expander)
   }
 
   /// A fast path for a `put` or `del` without variables or operators. Nil for any other statement, or if aliases exist.

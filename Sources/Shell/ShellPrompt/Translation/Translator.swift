@@ -76,7 +76,9 @@ struct Translator: Sendable {
     return candidates.first { $0.statement != statement } ?? translation
   }
 
-  func parse(_ statement: Statement) -> Line { Line(statement, table, settings, variables, isTyped: true) }
+  func parse(_ statement: Statement) -> Line {
+    Line(statement, table, settings, VariableExpander(variables, table, keepsDocuments: !settings.isStrict))
+  }
 
   /// The possible meanings of the innermost command, such as the `ll` in `time ll`, best first.
   func candidates(for typed: Translation) -> [Translation] {

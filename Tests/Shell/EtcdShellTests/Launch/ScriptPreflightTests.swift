@@ -18,7 +18,8 @@ struct ScriptPreflightTests {
       "etcdctl put /a 1 --ignore-value", "put /a 1 --if-absent --if-rev 2", "etcdctl lease grant soon", "grep 'a('",
       "etcdctl elect e", "ls -r --prefix /a", "etcdctl snapshot restore a.db --mark-compacted",
       "etch cd /ran\netcdctl get /a --keys-only --count-only", "put /a 2 --ttl 30s --ignore-lease",
-      "putt /b 1", "put /b $unset", "put /b 1;", "put /b 1 2", "txn\n\nput /b it's\n\n\nputt /b 1",
+      "putt /b 1", "put /b $unset", "txn\n\nput /b $unset\n\n", "txn <<E\n\nput /b $unset\n\nE", "put /b 1;",
+      "put /b 1 2", "txn\n\nput /b it's\n\n\nputt /b 1",
       "put /b <<E\n1\nE \nE",
       "role grant-permission r read /a /b --prefix", "export /ran out --format folder --prune --exclude x",
     ])

@@ -37,6 +37,7 @@ struct ScriptMistakeTests {
     let node = try EtcdNode.boot()
     _ = try await node.txn(TxnRequest(Self.keys.map { .put($0, $1) }))
     let stage = try Stage(on: node, mode: mode)
+    stage.session.script.reviewer = FileReviewer()
     stage.session.changeVariables {
       for (name, value) in Self.variables { $0.setParameter(Array(value.utf8), as: name) }
     }
@@ -121,8 +122,8 @@ struct ScriptMistakeTests {
     Mistake("assert version(/dns/*) = 0\nput /k 1", "quote the name", repair: "assert version('/dns/*') = 0"),
     Mistake(":set patterns on\nassert version(/no/*) = 0", "quote it", repair: "assert version('/no/*') = 0"),
     Mistake("txn if version(/t/) = 0 then put /k 1", "quote the name", repair: "txn if version('/t/') = 0 then get /n"),
-    Mistake("etcdctl get /n\nrm /n", "`etch rm`", repair: "etcdctl get /n\netch rm /n", "-/n"),
-    Mistake("cd /t\netcdctl del /n", "`etch cd`", repair: "etch cd /t\ndel a/k", "-/t/a/k"),
+    Mistake("etcdctl get /n\nrm /n", "`etch rm` and", repair: "etcdctl get /n\netch rm /n", "-/n"),
+    Mistake("cd /t\netcdctl del /n", "full name", repair: "etcdctl del /t/a/k", "-/t/a/k"),
   ]
 
   @Test(arguments: variableMistakes + shellSyntax + wrongKeys)
@@ -142,7 +143,7 @@ struct ScriptMistakeTests {
       ("<< E\n$env \\$env\nE", "prod $env\n"), ("<< 'E'\n$env\nE", "$env\n"), ("<<- E\n\ta\n\tE", "a\n"),
       ("<<E\n{\"a\": \"$who\"}\n{\"b\": 1}\nE", "{\"a\": \"a\\\"b\"}\n{\"b\": 1}\n"),
       ("<<E\n  E\n${PORT:8080}\nE", "  E\n${PORT:8080}\n"), ("http://h/?a=1&b=2", "http://h/?a=1&b=2"),
-      (">=1.2", ">=1.2"), ("Host(`a`)", "Host(`a`)"), ("5$", "5$"),
+      (">=1.2", ">=1.2"), ("Host(`a`)", "Host(`a`)"), (#"["$(namespace)"]"#, #"["$(namespace)"]"#), ("5$", "5$"),
       ("'a\r\nb'\r", "a\nb"), ("\"a\r\nb\"\r", "a\nb"), ("{\r\n\"a\": 1\r\n}\r", "{\n\"a\": 1\n}"),
       ("$'a\\r\\n'\r", "a\r\n"),
     ], [Session.Mode.script, .prompt])
@@ -165,6 +166,7 @@ struct ScriptMistakeTests {
   func pastedDocument() async throws {
     let line = #"put /k {"$schema": "$remote_addr"}"#
     #expect(try await run(line, in: .prompt).changes == [#"/k={"$schema": "$remote_addr"}"#])
+    #expect(try await run("put /k <<E\n\\$ $host\nE", in: .prompt).changes == ["/k=\\$ $host\n"])
     #expect(try await run(line).changes == [])
     #expect(try await run(":set strict on\n" + line, in: .prompt).changes == [])
     #expect(try await run(#"put /k {"a": "$env", "b": "$enw"}"#, in: .prompt).changes == [])
@@ -176,10 +178,17 @@ struct ScriptMistakeTests {
     arguments: [
       "put /db/password Xy7$kQ9zLm2", "user add joe:Xy7$kQ9zLm2", "txn <<E\n\nput /db/password Xy7$kQ9zLm2\nE",
       "txn <<E\nvalue(\"/db/password\") = \"Xy7$kQ9zLm2\"\n\n\nE", #"put /k {"password": "$env$kQ9zLm2"}"#,
+      "cd /secrets\nput db Xy7$kQ9zLm2", "let k = echo /db/password\nput $k Xy7$kQ9zLm2",
     ], [Session.Mode.script, .prompt])
   func password(line: String, mode: Session.Mode) async throws {
     let errors = try await run(line, in: mode).outcome.errors
     #expect(errors.contains("not a variable") && !errors.contains("kQ9") && !errors.contains("Xy7"), "\(errors)")
+  }
+
+  @Test(arguments: ["put /app/$unset/password hunter2", "txn put /db/password hunter2 ; put /db/host $unset"])
+  func passwordBesideVariable(line: String) async throws {
+    let errors = try await run(line).outcome.errors
+    #expect(errors.contains("there is no variable unset") && !errors.contains("hunter2"), "\(errors)")
   }
 
   @Test(
@@ -196,7 +205,8 @@ struct ScriptMistakeTests {
   @Test(
     "With --keep-going, no line relies on a failed use, cd or let",
     arguments: [
-      ("use stagin\ndel /n", []), ("use $typo\ndel /n", []), ("time use stagin\nput /k 1", []),
+      ("let env = get /none\nlet v = !echo \"a/$env\"\nput /k $v", []), ("use stagin\ndel /n", []),
+      ("use $typo\ndel /n", []), ("time use stagin\nput /k 1", []),
       ("cd /t/a\ncd /t/$typo\ndel k\ndel -r .\ntxn del k\nput /k 1\ncd /t/b\ndel k", ["/k=1", "-/t/b/k"]),
       ("let env = get /none\nput /k $env\nlet env = echo a\nput /l $env", ["/l=a"]),
     ] as [(String, [String])])
