@@ -9,14 +9,16 @@ extension Command {
       Everything after the ! is passed unchanged to `sh`, which interprets any quotes, pipes, redirections and
       variables. To store the output in a variable, use `let`, as in `let day = !date +%F`.
 
-      In a script, `!PROGRAM &` runs a program in the background. `!wait` waits for all such programs, and fails if one
-      of them has failed.
+      In a script, `!PROGRAM &` runs a program in the background. `!wait` waits for all such programs. The script fails if
+      one of them fails.
       """,
     examples: ["!ls | head -n 3"], effects: .runsPrograms, place: .session, syntax: .literal
   ) { invocation in
     invocation.console.flush()
-    let status = try await invocation.session.run(
-      SystemLine(invocation.words[0].text), printingOn: invocation.divertedOutput)
-    if status != 0 { throw ShellError("exit status \(status)", status: status) }
+    let line = SystemLine(invocation.words[0].text)
+    let status = try await invocation.session.run(line, printingOn: invocation.divertedOutput)
+    guard status != ExitStatus.success else { return }
+    let remedy = status == ExitStatus.commandNotFound ? invocation.session.remedy(forMissingProgramIn: line) : nil
+    throw ShellError("exit status \(status)", remedy: remedy, status: status)
   }
 }

@@ -28,8 +28,6 @@ extension Session {
   /// The line as a `put` that takes its value from a pipeline. Nil for other lines, and if the `put` has its own value.
   package func lineStoringPipeline(_ line: Line) -> Line? {
     guard let (source, put) = line.pipedPut else { return nil }
-    // A script that pipes to a program of that name must keep running it.
-    if !isTypedAtPrompt, variables.findsProgram("put") { return nil }
     let putLine = self.line(put)
     if let parsed = try? putLine.command.get(), parsed.command.name != "put" || parsed.words.count > 1 { return nil }
     return Line(line, as: putLine, readingFrom: self.line(source))

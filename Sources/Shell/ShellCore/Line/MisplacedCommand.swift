@@ -1,51 +1,64 @@
 import ShellLanguage
 
 /// An etch command in the part of a line that the system shell runs. In `get k > f && rm k`, `rm` would delete a file.
-package struct MisplacedCommand {
-  package let name: String
+struct MisplacedCommand {
+  let name: String
+  /// The command with its arguments, as they were typed.
+  private let text: String
   private let separator: String
 
-  /// These mean the same in etch and in the system shell.
-  private static let equivalents: Set = ["echo", "sleep", "clear"]
+  /// These mean the same in etch and in the system shell, or are what a line for that shell needs.
+  private static let builtins: Set = ["echo", "sleep", "clear", "exit", "export", "cd", "pwd"]
   /// After a pipe, these can only mean the system's programs.
   private static let filters: Set = ["grep", "diff", "tree"]
 
-  /// - Parameter line: receives a command's output.
-  package init?(in line: SystemLine, _ table: CommandTable, _ settings: Settings) {
+  init?(in line: SystemLine, _ table: CommandTable, _ settings: Settings) {
     for command in line.commands {
-      let programs = command.nestedCalls.compactMap(\.first)
-      guard let name = programs.last?.bareWord, !Self.equivalents.contains(name),
-        !programs.contains(where: { ["env", "command"].contains($0.programName) })
+      let calls = command.nestedCalls
+      guard let call = calls.last, let name = call.first?.bareWord, !Self.builtins.contains(name),
+        !calls.contains(where: { ["env", "command"].contains($0.first?.programName) })
       else { continue }
       let separator = command.separator.isEmpty ? "|" : command.separator  // The first program reads etch's pipe.
       if separator == "|", Self.filters.contains(name) { continue }
       guard table.beginsCommand(name) || (separator != "|" && settings.aliases[name] != nil) else { continue }
       self.name = name
       self.separator = separator
+      let range = call[call.startIndex].range.lowerBound..<call[call.endIndex - 1].range.upperBound
+      text = String(decoding: Array(line.text.utf8)[range], as: UTF8.self)
       return
     }
     return nil
   }
 
-  package var error: ShellError {
-    ShellError(
+  func error(at sign: Word, hiding finder: SecretFinder) -> ShellError {
+    let text = finder.holdsSecret(text) ? "\(name) …" : text
+    let prefix = SystemLine.stateBuiltins.contains(name) ? "command" : "env"  // `env` can't run a builtin.
+    return .badArguments(
       "the line was not run, because etch's `\(name)` cannot follow a pipe or redirection",
-      cause: "everything after | or > goes to the system shell", remedy: remedy)
+      cause: "everything after | or > goes to the system shell",
+      remedy: "\(advice(for: text)); for the system's `\(name)`, write `\(prefix) \(text)`", at: sign)
   }
 
-  private var remedy: String {
-    let systemProgram = "for a system program of that name, put `env` before it"
-    switch separator {
-    case "|": break
-    case "&&": return "enter `\(name)` on its own line if the first command has succeeded; \(systemProgram)"
-    case "||": return "enter `\(name)` on its own line if the first command has failed; \(systemProgram)"
-    default: return "enter `\(name)` on its own line; \(systemProgram)"
+  /// How to run etch's command instead.
+  private func advice(for text: String) -> String {
+    switch (separator, name) {
+    case ("|", "put"), ("|", "set"):
+      "end the line with ` | put KEY`, without a value, as in `get KEY | jq .port=81 | put KEY`"
+    case ("|", "import"): "end the pipeline with `> FILE`, and then run `import FILE`"
+    case ("|", "rm"), ("|", "del"): "delete keys with a pattern, as in `rm /tmp/lock*`, or with `del --prefix`"
+    case ("|", _): "store the output with `let NAME = COMMAND`, and pass $NAME to `\(name)`"
+    case ("||", _): "run `\(text)` on its own line if the first command has failed"
+    default: "for etch's command, write `\(text)` on its own line"
     }
-    switch name {
-    case "put", "set": return "end the line with ` | put KEY`, without a value, as in `get KEY | jq .port=81 | put KEY`"
-    case "import": return "end the pipeline with `> FILE`, and then run `import FILE`"
-    case "rm", "del": return "delete keys with a pattern, as in `rm /tmp/lock*`; \(systemProgram)"
-    default: return "store the output with `let NAME = COMMAND`, and pass $NAME to `\(name)`; \(systemProgram)"
-    }
+  }
+}
+
+extension Session {
+  /// The remedy for a `!` line that has failed because only etch has one of its commands; nil for any other failure.
+  package func remedy(forMissingProgramIn line: SystemLine) -> String? {
+    let missing = line.commands.map(\.name).filter { !variables.findsProgramOrBuiltin($0) }
+    guard let name = missing.first(where: table.beginsCommand) else { return nil }
+    let use = name == "put" ? "run `put KEY $NAME`" : "pass $NAME to `\(name)` on its own line"
+    return "the system shell cannot run etch's `\(name)`; store the output with `let NAME = !PROGRAM`, and then \(use)"
   }
 }

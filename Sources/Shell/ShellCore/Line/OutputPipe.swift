@@ -58,6 +58,7 @@ struct OutputPipe: Sendable {
     if !hasProgramLeft { try result.get() }
     if isSkipped { session.note(Warning("the command was not run, because its output file cannot be written")) }
     try await checkStatus(of: sink.program)
+    try check?.refuseEmptyMatch(in: output)
   }
 
   // MARK: Where the output goes
@@ -65,12 +66,9 @@ struct OutputPipe: Sendable {
   private var replacedFile: String? { line.files(with: session.variables, onlyReplaced: true).last }
 
   private var destination: Console.Destination {
-    let settings = session.settings
-    // Outside strict mode, the programs in a `let` get the session's format, because existing scripts parse it.
-    let ignoresFormat = settings.isStrict || context.feedsPut
     let isTypedPipe = sign.sign == .pipe && !line.isFromAlias && output == nil
     return .redirection(
-      replacedFile: replacedFile, isPlain: output?.isPlain == true && ignoresFormat,
+      replacedFile: replacedFile, isPlain: output?.isPlain == true,
       typedProgram: isTypedPipe ? line.firstWords.first : nil)
   }
 

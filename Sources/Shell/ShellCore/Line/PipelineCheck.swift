@@ -1,6 +1,7 @@
 import GoText
 import Platform
 import ShellLanguage
+import ShellTerminal
 
 /// Rewrites a line for the system shell so that it fails if a program in the middle of a pipeline fails.
 ///
@@ -85,6 +86,18 @@ struct PipelineCheck: Sendable {
     var bytes = Array(line.text.utf8)
     for (index, text) in insertions.sorted(by: { $0.key > $1.key }) { bytes.insert(contentsOf: text.utf8, at: index) }
     text += String(decoding: bytes, as: UTF8.self)
+  }
+
+  /// Throws if the output is stored, and is empty after a predicate has found nothing. Needs the line's files.
+  func refuseEmptyMatch(in output: Console?) throws(ShellError) {
+    guard let output, let result = output.result,
+      let name = predicateFiles.first(where: { directory == nil || access($0.path, F_OK) == 0 })?.name
+    else { return }
+    output.flush()
+    guard result.value.isEmpty else { return }
+    throw ShellError(
+      "the pipeline's output is empty, because \(name) exited with status 1",
+      remedy: "to accept an empty result, write (PROGRAM || true)")
   }
 
   /// Call this when the line has ended.

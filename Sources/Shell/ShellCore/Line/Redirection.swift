@@ -23,9 +23,6 @@ package final class Redirection: Sendable {
     self.output = (output, sign)
   }
 
-  /// The line that the system shell runs; nil if only the input is redirected.
-  package var systemLine: SystemLine? { output?.line }
-
   var effects: Effects {
     var effects = Effects.readsFiles.when(input != nil)
     if output != nil { effects.insert(isPipe ? .runsPrograms : .writesFiles) }

@@ -70,6 +70,8 @@ struct SystemLineOutline: Sendable {
     }
   }
 
+  var hasPipe: Bool { tokens.contains { $0.kind == .separator && ["|", "|&"].contains($0.text) } }
+
   private mutating func read(at index: Int) {
     let token = tokens[index]
     switch token.kind {

@@ -39,7 +39,9 @@ extension Session {
       ["sh", "-c", check?.text ?? line.text, "sh"] + arguments, adding: variables, for: programOwner,
       printingOn: output, withErrors: false, input: programInput)
     // At the prompt, the terminal sends Ctrl-C to the program, which decides what it means.
-    return conventions.survivesInterrupts ? await child.wait() : await child.waitOrStop()
+    let status = conventions.survivesInterrupts ? await child.wait() : await child.waitOrStop()
+    if status == ExitStatus.success { try check?.refuseEmptyMatch(in: output) }
+    return status
   }
 
   private func startInBackground(_ line: SystemLine) throws(ShellError) {

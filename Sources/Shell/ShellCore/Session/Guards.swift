@@ -60,6 +60,9 @@ package struct Guards {
       throw ShellError(
         "the command was not run, because it depends on the current directory", cause: "`cd` failed in line \(line)")
     }
+    if parsed.redirection != nil || parsed.nesting != nil || effects.contains(.runsPrograms) {
+      try checkSystemLines(of: parsed, isStored: isCaptured)
+    }
     if effects.writes, let ban = WriteBan(settings, viewpoint) { throw ban.refusal(of: parsed.command, session.mode) }
     if parsed.isBackground, !parsed.command.runsInBackground {
       throw ShellError.badArguments(

@@ -162,11 +162,8 @@ struct PromptInterpreter: Sendable {
   private func refuseMisplacedCommands(in command: Translation) throws(ShellError) {
     if command.pasted != nil { try runbook.refuseSecondClient(in: command.layers) }
     // etch itself runs the `put` in `SOURCE | put KEY`, so that only the programs of SOURCE remain to be checked.
-    let layers =
-      try session.lineStoringPipeline(session.line(command.statement))?.command.get().layers ?? command.layers
-    for line in layers.compactMap({ $0.redirection?.systemLine }) {
-      if let misplaced = MisplacedCommand(in: line, session.table, session.settings) { throw misplaced.error }
-    }
+    let storing = try session.lineStoringPipeline(session.line(command.statement))?.command.get()
+    if let parsed = storing ?? command.layers.first { try Guards(of: session).checkSystemLines(of: parsed) }
   }
 
   /// Explains a word such as `cat`, which would be reported as an unknown command although `cat KEY` works.

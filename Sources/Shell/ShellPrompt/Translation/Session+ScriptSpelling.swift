@@ -23,10 +23,6 @@ extension Session {
       }
       advised.usage = nil
       advised.commands = lines.map { "\(syntax: $0)" }
-    } else if error.status == ExitStatus.commandNotFound,
-      let misplaced = misplacedCommands(in: line).first(where: { !variables.findsProgramOrBuiltin($0.name) })
-    {
-      advised.remedy = misplaced.error.remedy
     } else if error.status == ExitStatus.conditionFailed, !settings.expandsPatterns, error.remedy == nil,
       error.commands.isEmpty, readsDirectoryOrRevision(line)
     {
@@ -42,12 +38,6 @@ extension Session {
     let put = self.line(statement).pipedPut?.put.words ?? []
     let words = statement.commandWords + put + statement.words.suffix(1)
     return words.contains { $0.isKeyword("&&") } && !words.contains { $0.isKeyword("||") }
-  }
-
-  /// The etch commands that the line passes to the system shell. The prompt refuses such a line.
-  private func misplacedCommands(in line: Line) -> [MisplacedCommand] {
-    let lines = (try? line.command.get())?.layers.compactMap { $0.redirection?.systemLine } ?? []
-    return lines.compactMap { MisplacedCommand(in: $0, table, settings) }
   }
 
   /// True if the line reads an unquoted key that looks like a pattern, `DIR/` or `KEY@REVISION`.
@@ -71,7 +61,7 @@ extension Session {
     let isMisspelled = (try? line.command.get()) == nil || error.status == ExitStatus.badArguments
     let isAccepted = lines.allSatisfy { statement in
       let line = Runbook(in: self).read(statement).line
-      return (try? Guards(of: self).checkAllowed(line.command.get())) != nil && misplacedCommands(in: line).isEmpty
+      return (try? Guards(of: self).checkAllowed(line.command.get())) != nil
     }
     return isMisspelled && isAccepted && lines != [line.statement] ? lines.map(\.text) : nil
   }
