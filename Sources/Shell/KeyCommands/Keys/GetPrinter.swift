@@ -104,6 +104,7 @@ struct GetPrinter {
       form = .objects
     }
     if form != .response { invocation.willPrint(response.kvs) }  // Tracks secrets. `show(_:part:)` does so itself.
+    if isOneKey, invocation.context.feedsPut, let kv = response.kvs.first { PipedPut.sourceObserver?(kv.value) }
     switch form {
     case .response:
       let isValueOnly = options.printsValueOnly || (isOneKey && invocation.format == .yaml)

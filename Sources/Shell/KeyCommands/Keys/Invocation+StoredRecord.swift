@@ -1,21 +1,31 @@
 import Essentials
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
+import StoredValues
 
 extension Invocation {
-  /// Warns if a value from a variable or a file is the output of `get` for the same key, instead of the key's value.
-  /// That happens to `let new = get K | sed …` and `put K $new` in a session with `-w json`.
-  func warnIfRecord(_ value: Data, of key: Data) throws(ShellError) {
-    let format = session.format
-    guard format != .simple || session.isHex, format.isRecord(value, of: key) else { return }
-    let flag = format == .simple ? "--hex" : "-w \(format.rawValue)"
-    let warning = Warning(
-      "the new value of \(Quoting.quoted(key)) is that key's whole record in the session's format (\(flag))",
-      remedy: "to change only the value, use `get KEY | PROGRAM | put KEY`, or run the script without \(flag)",
+  private static let recordField = Array(#""mod_revision""#.utf8)
+
+  /// Throws if a value from a variable, a file or a pipeline is the output of `get` for the same key, instead of the
+  /// key's value. That happens to `get K -w json | jq … | put K`.
+  ///
+  /// - Parameter lineFormat: the `-w` of the command that has printed the value, if that is known.
+  func refuseRecord(_ value: Data, of key: Data, printedAs lineFormat: OutputFormat? = nil) throws(ShellError) {
+    // A JSON record is certain, whoever has printed it. Other formats are tried only if they are in use.
+    let mayBeJSONRecord = value.withUnsafeBytes { $0.contains(text: Self.recordField) }
+    var formats: [OutputFormat] = mayBeJSONRecord ? [.json, .ndjson] : []
+    let format = lineFormat ?? session.format
+    // A YAML record can't be told from a document such as `version: 1` for the key `version`.
+    if format != .yaml, format != .simple || session.isHex { formats.append(format) }
+    guard let found = formats.first(where: { $0.isRecord(value, of: key) }), session.program == .etch,
+      !flags[Confirmation.yes]
+    else { return }
+    let flag = found == .simple ? "--hex" : "-w \(found.rawValue)"
+    throw .badArguments(
+      "nothing was written, because the new value of \(Quoting.quoted(key)) is that key's whole record (\(flag))",
+      remedy: "to change only the value, use `get KEY | PROGRAM | put KEY` without \(flag); to store the record, add --yes",
       at: words.last)
-    // A YAML record can't be told from a document such as `version: 1` for the key `version`, so it stops no script.
-    if format == .yaml { return session.note(warning) }
-    try session.warnUnlessEtcdctl(warning)
   }
 }

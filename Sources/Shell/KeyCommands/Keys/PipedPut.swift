@@ -8,22 +8,28 @@ import ShellLanguage
 import ShellOutput
 import ShellTerminal
 import StoredValues
+import Synchronization
 
 /// A `put` that takes its value from a pipeline, as in `get K | jq … | put K`.
 struct PipedPut {
+  /// Receives the value of the key that the pipeline begins with.
+  @TaskLocal static var sourceObserver: Observer<Data>?
+
+  private static let newline = UInt8(ascii: "\n")
+
   let options: PutOptions
   let invocation: Invocation
 
   func run() async throws {
     var request = options.requestWithoutValue(for: invocation)
     let old = try await invocation.etcd.pair(request.key).kv
-    guard let output = try await runPipeline(for: request.key) else { return }
+    guard let (output, source) = try await runPipeline(for: request.key, replacing: old?.value) else { return }
+    try invocation.refuseRecord(output, of: request.key, printedAs: invocation.inner?.flags.given(GlobalFlags.format))
     request.value = output
-    if let old {
-      let wentThroughProgram = invocation.inner?.redirection != nil
-      if wentThroughProgram { request.value = try inStoredForm(output, of: old) }
-      if let problem = rounding(from: old, to: request.value) { try await confirm(despite: problem) }
-      if old.lease != 0, options.lease == .none { request.ignoreLease = true }
+    if let old, wentThroughProgram { request.value = try inStoredForm(output, of: old) }
+    if let source, let problem = rounding(from: source, to: output) { try await confirm(despite: problem) }
+    if let old, old.lease != 0, options.lease == .none, !invocation.isGiven(PutFlags.lease) {
+      request.ignoreLease = true
     }
     // At the prompt, every put asks about such a value by itself.
     if !invocation.isTypedAtPrompt, !invocation[DryRun.flag],
@@ -42,15 +48,20 @@ struct PipedPut {
       remedy: "run the line again", status: ExitStatus.conditionFailed)
   }
 
-  /// Returns the pipeline's output; nil if a dry run has skipped its programs.
-  private func runPipeline(for key: Data) async throws -> Data? {
+  private var wentThroughProgram: Bool { invocation.inner?.redirection != nil }
+
+  /// Returns the pipeline's output, and the value that it has read, if any. Nil if a dry run has skipped its programs.
+  private func runPipeline(for key: Data, replacing old: Data?) async throws -> (output: Data, source: Data?)? {
     let session = invocation.session
-    let result = KeptResult(errors: session.console)
+    let result = KeptResult(errors: session.console, isExact: true)
     let output = Console(sink: result, to: .redirection())
     let trace = ValueTrace(for: invocation)  // Finds out whether the output contains secrets.
     let skippedCountBefore = session.script.skippedSteps.count
+    let lastRead = Mutex<Data?>(nil)
     do {
-      try await invocation.runInner(on: output, tracedBy: trace)
+      try await Self.$sourceObserver.withValue(Observer { value in lastRead.withLock { $0 = value } }) {
+        try await invocation.runInner(on: output, tracedBy: trace)
+      }
     } catch let failure as ExitAfterReport {
       throw ShellError(
         "the pipeline failed with status \(failure.status), so nothing was written", status: failure.status)
@@ -61,6 +72,7 @@ struct PipedPut {
       return nil
     }
     output.flush()
+    let source = lastRead.withLock { $0 }
     let value = Data(result.value)
     guard !value.isEmpty, !result.isFull else {
       throw ShellError("the pipeline's output is \(result.isFull ? "too large" : "empty"), so nothing was written")
@@ -70,7 +82,17 @@ struct PipedPut {
       throw ShellError("the pipeline's output is null, so nothing was written", remedy: "check the field's name")
     }
     invocation.traceWrite(of: value, to: key, from: [trace.result(result.value)])
-    return value
+    guard wentThroughProgram else { return (value, source) }
+    return (Self.value(of: Data(result.output), from: source, replacing: old), source)
+  }
+
+  /// Decides about the final newline, which most programs add to any text. Binary output is left as it is.
+  private static func value(of output: Data, from source: Data?, replacing old: Data?) -> Data {
+    let hasControlBytes = output.contains { $0 < UInt8(ascii: " ") && !"\t\n\r\u{c}\u{1b}".utf8.contains($0) }
+    if hasControlBytes || String(validating: output, as: UTF8.self) == nil { return output }
+    let text = output.last == newline ? output.dropLast() : output
+    if old?.last == newline { return text + [newline] }
+    return text.contains(newline) && source?.last == newline ? output : Data(text)
   }
 
   /// Asks whether to write the value. If nobody can answer, the write needs `--yes`.
@@ -82,29 +104,44 @@ struct PipedPut {
   }
 
   /// Describes the large integers that the pipeline has rounded, as some versions of jq do; nil if there are none.
-  private func rounding(from old: KeyValue, to new: Data) -> String? {
-    let exactIntegerMax = 0x1p53  // Above 2^53, different integers can become the same Double.
-    let rounded = KeyChange(key: old.key, old: old, new: KeyValue(old.key, new, lease: 0)).fields.filter { field in
-      guard case .plain(let old) = field.old?.content, case .plain(let new) = field.new?.content,
-        let number = Double(old)
-      else { return false }
-      return abs(number) >= exactIntegerMax && number == Double(new)
-    }
+  private func rounding(from source: Data, to output: Data) -> String? {
+    guard let old = try? Document(json: Array(source)).largeNumbers(), !old.isEmpty,
+      let new = try? Document(json: Array(output)).largeNumbers()
+    else { return nil }
+    // Ignore the numbers' places, because the pipeline may have moved or extracted them.
+    let (spellings, values) = (Set(new.map(\.spelling)), Set(new.map(\.value)))
+    let rounded = old.filter { !spellings.contains($0.spelling) && values.contains($0.value) }
     if rounded.isEmpty { return nil }
-    return "the pipeline seems to have rounded \(rounded.map(\.name).joined(separator: ", "))"
+    let names = rounded.map { $0.path.isEmpty ? "the number" : FieldChange(path: $0.path).name }
+    return "the pipeline seems to have rounded \(names.joined(separator: ", "))"
   }
 
-  /// Converts the output to the old value's form, as `edit` does: JSON spacing, Kubernetes encoding and final newline.
+  /// Converts the output to the old value's form, as `edit` does: JSON spacing and Kubernetes encoding.
   private func inStoredForm(_ text: Data, of old: KeyValue) throws(ShellError) -> Data {
-    let newline = UInt8(ascii: "\n")
     let value = try EditedValue(old.value, of: invocation.words[0], decodes: true)
     do throws(Document.Flaw) {
-      return try value.value(afterEdit: old.value.last == newline ? text + [newline] : text)
+      return try value.value(afterEdit: text)
     } catch {
       throw ShellError(
         "the pipeline's output cannot replace the value, so nothing was written",
         cause: error.textWithoutContent.escapingControls,
         remedy: "to store it without validation, end the pipeline with `> FILE`, and then run `put KEY < FILE`")
+    }
+  }
+}
+
+extension Document {
+  /// The numbers from 2^53 on, where different integers can become the same Double.
+  fileprivate func largeNumbers(at path: [FieldChange.Step] = [])
+    -> [(path: [FieldChange.Step], spelling: String, value: Double)]
+  {
+    switch content {
+    case .plain(let spelling):
+      guard let value = Double(spelling), abs(value) >= 0x1p53 else { return [] }
+      return [(path, spelling, value)]
+    case .text: return []
+    case .list(let items): return items.indices.flatMap { items[$0].largeNumbers(at: path + [.item("\($0)")]) }
+    case .map(let members): return members.flatMap { $0.value.largeNumbers(at: path + [.member($0.name)]) }
     }
   }
 }

@@ -60,11 +60,11 @@ struct PutOptions: CommandOptions {
     if invocation.words.count > 1 {
       request.value = invocation.words[1].data
       let origin = invocation.words[1].origin  // A word that a variable has filled is never bare.
-      if origin == .variable { try invocation.warnIfRecord(request.value, of: request.key) }
+      if origin == .variable { try invocation.refuseRecord(request.value, of: request.key) }
       if origin != .bare { invocation.traceWrite(of: invocation.words[1], to: request.key) }
     } else if !ignoresValue {
       request.value = try await invocation.valueFromInput()
-      try invocation.warnIfRecord(request.value, of: request.key)
+      try invocation.refuseRecord(request.value, of: request.key)
     }
     return request
   }

@@ -143,7 +143,7 @@ private struct V2Writer {
     var request = PutRequest()
     request.key = Data(keyWord.bytes)
     request.value = Data(valueWord.bytes)
-    if valueWord.origin == .variable { try invocation.warnIfRecord(request.value, of: request.key) }
+    if valueWord.origin == .variable { try invocation.refuseRecord(request.value, of: request.key) }
     let variables = valueWord.tracedValues
     invocation.traceWrite(of: valueWord, to: request.key)
     switch try await invocation.put(request, when: condition, leasedFor: try invocation.timeToLive()) {

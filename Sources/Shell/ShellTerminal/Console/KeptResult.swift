@@ -16,9 +16,17 @@ package final class KeptResult: Console.Sink {
 
   private let state = Mutex(State())
   private let errors: Console
+  /// True if a program's unfinished last line gets no newline.
+  let isExact: Bool
 
   /// - Parameter errors: prints what isn't a result.
-  package init(errors: Console) { self.errors = errors }
+  package init(errors: Console, isExact: Bool = false) {
+    self.errors = errors
+    self.isExact = isExact
+  }
+
+  /// The printed output, including its last newline.
+  package var output: [UInt8] { state.withLock { $0.output } }
 
   /// The value that was captured with `take`, if any; otherwise the printed output without the last newline.
   package var value: [UInt8] {

@@ -273,6 +273,6 @@ package final class ChildProcess: Sendable {
         pending.removeSubrange(...end)
       }
     }
-    if !pending.isEmpty { console.writeRaw(pending + [newline]) }
+    if !pending.isEmpty { console.writeRaw(console.result?.isExact == true ? pending : pending + [newline]) }
   }
 }
