@@ -4,7 +4,7 @@ import Platform
 import ShellLanguage
 import ShellTerminal
 
-/// Warns if the program of `etch -- PROGRAM` may be using another cluster instead of the embedded node.
+/// Keeps the program of `etch -- PROGRAM` from using another cluster instead of the embedded node, or warns of it.
 package struct ProgramWarnings {
   private let session: Session
   private let isStrict: Bool
@@ -19,14 +19,13 @@ package struct ProgramWarnings {
     session.node.monitor?.hasSeenRequest = false
     let names = ChildProcess.environment(adding: []).map { String($0.prefix { $0 != "=" }) }
     for name in names.filter(Self.isAddressVariable).sorted() {
-      guard let value = environmentVariable(name), !value.isEmpty else { continue }
+      guard let value = environmentVariable(name), Self.isAddress(value, in: name) else { continue }
       let endpoints = Connection.endpoints(in: value)
       if session.isReached(at: endpoints + endpoints.map { "\($0):2379" }) { continue }  // A host may lack its port.
-      // The warning omits the value, which may contain a password.
-      try session.warn(
-        Warning(
-          "the program inherits the environment variable \(name), which may point to another cluster",
-          remedy: "unset the variable, or set it to $ETCH_ENDPOINTS inside the program"))
+      // The error omits the value, which may contain a password.
+      throw .badArguments(
+        "the program was not started, because it would inherit \(name), which does not point to the embedded node",
+        remedy: "unset the variable; if the program needs it, pass it with `-- env \(name)=VALUE PROGRAM`")
     }
   }
 
@@ -60,6 +59,14 @@ package struct ProgramWarnings {
     let configuresServer = words.contains(where: ["LISTEN", "ADVERTISE", "DOWNLOAD"].contains)
     let endings = ["ETCD", "ENDPOINT", "HOST", "URL", "URI", "SERVER", "ADDR", "NODES", "PEERS"]
     return !configuresServer && endings.contains { last.hasPrefix($0) }
+  }
+
+  /// False for a count, a path or a switch, as in ETCD_NODES=3, TEST_ASSET_ETCD=/usr/bin/etcd and USE_ETCD=true.
+  private static func isAddress(_ value: String, in name: String) -> Bool {
+    if value.contains(/:\/\/|:\d|\d+\.\d+\.\d+\.\d+/) { return true }
+    let isHostName = value.wholeMatch(of: /[\w., -]*[A-Za-z][\w., -]*/) != nil
+    let isSwitch = ["true", "false", "yes", "no", "on", "off"].contains(value.lowercased())
+    return isHostName && !isSwitch && !name.uppercased().hasSuffix("ETCD")
   }
 
   private static var hasUnreadInput: Bool {
