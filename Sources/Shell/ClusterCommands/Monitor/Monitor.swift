@@ -33,10 +33,10 @@ extension Command {
       if invocation.isBackground {
         throw ShellError.badArguments("monitor --clients cannot run in the background", remedy: "remove the trailing &")
       }
-      return try invocation.list(try invocation.callMonitor(for: prefix, waits: false).connections, under: prefix)
+      return try invocation.list(try invocation.callMonitor(for: prefix).connections, under: prefix)
     }
     let printer = try CallPrinter(invocation)
-    let monitor = try invocation.callMonitor(for: prefix, waits: !invocation.isBackground)
+    let monitor = try invocation.callMonitor(for: prefix)
     // Subscribe before starting the background job, so that no call is missed if the next command starts a client.
     let queue = CallQueue(capacity: printer.queueCapacity)
     let subscription = monitor.subscribe { call in
@@ -59,9 +59,8 @@ extension Command {
 }
 
 extension Invocation {
-  /// Returns the embedded node's monitor. If no client can connect, warns and returns an idle monitor, or throws if the
-  /// command `waits` for calls, because it would wait forever.
-  fileprivate func callMonitor(for prefix: Data, waits: Bool) throws(ShellError) -> CallMonitor {
+  /// Returns the embedded node's monitor. Throws if no client can connect.
+  fileprivate func callMonitor(for prefix: Data) throws(ShellError) -> CallMonitor {
     guard session.node.isEmbedded else {
       throw ShellError(
         "monitor works only on an embedded node, not on \(etcd.endpoints.joined(separator: ", "))",
@@ -70,12 +69,9 @@ extension Invocation {
         status: ExitStatus.unsupported)
     }
     if let monitor = session.node.monitor { return monitor }
-    let message = "there is nothing to monitor, because no client can connect to this node"
-    let remedy = "start etch with `--listen 2379`, or use `watch` to see this session's writes"
-    if waits { throw .badArguments(message, remedy: remedy) }
-    // Only warn, because the same script may be run with or without --listen.
-    try session.warn(Warning(message, remedy: remedy))
-    return CallMonitor()
+    throw .badArguments(
+      "there is nothing to monitor, because no client can connect to this node",
+      remedy: "start etch with `--listen 2379`, or use `watch` to see this session's writes")
   }
 
   /// Prints the result of `monitor --clients`. `fields` holds the rows for JSON output, and `table` for other formats.

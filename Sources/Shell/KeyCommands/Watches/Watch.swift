@@ -43,12 +43,11 @@ extension Command {
   ) { mode, invocation in
     guard case .single(let options) = mode else { return try await InteractiveWatch(invocation: invocation).run() }
     let request = options.request(for: invocation)
-    let warnsOfMissingPrefix = !options.program.isEmpty && request.isDirectoryWithoutPrefixFlag
-    if warnsOfMissingPrefix { try invocation.warnOfMissingPrefix(in: request) }
+    if !options.program.isEmpty { try invocation.refuseMissingPrefix(in: request) }
 
     let watch = try await OpenWatch.start(request, options, invocation)
 
-    if !warnsOfMissingPrefix { await invocation.hintIfNoKeyIsWatched(by: request) }
+    await invocation.hintIfNoKeyIsWatched(by: request)
     await invocation.hintAtWildcard(in: request.key)
     let title =
       "watching \(invocation.subject(of: request)) from revision \(watch.startRevision)"
@@ -69,11 +68,6 @@ extension Command {
     let hasProgram = line.wordsBeforeDashes != nil
     return hasProgram ? .readsInput : [.readsInput, .runsPrograms]
   }
-}
-
-extension WatchCreateRequest {
-  /// True if a single key is watched, although its name looks like a directory.
-  fileprivate var isDirectoryWithoutPrefixFlag: Bool { rangeEnd.isEmpty && key.last == DirectoryPath.separator }
 }
 
 extension Invocation {
@@ -97,11 +91,14 @@ extension Invocation {
     if isScanEmpty == true { hint("no keys match yet") }
   }
 
-  fileprivate func warnOfMissingPrefix(in request: WatchCreateRequest) throws(ShellError) {
-    try session.warnUnlessEtcdctl(
-      Warning(
-        "only the key \(Quoting.quoted(request.key)) itself is watched",
-        remedy: "add --prefix to watch the keys under it",
-        at: words[0]))
+  /// Throws if a single key is watched although its name looks like a directory, because a program would wait in vain.
+  fileprivate func refuseMissingPrefix(in request: WatchCreateRequest) throws(ShellError) {
+    guard request.rangeEnd.isEmpty, request.key.last == DirectoryPath.separator, words[0].origin != .quoted,
+      session.program == .etch
+    else { return }
+    let quoting = session.mode == .oneShot ? "quote its name in a script or after -c" : "quote its name"
+    throw .badArguments(
+      "only the key \(Quoting.quoted(request.key)) itself would be watched",
+      remedy: "add --prefix to watch the keys under it; to watch only that key, \(quoting)", at: words[0])
   }
 }
