@@ -160,27 +160,26 @@ struct Contender: Sendable {
     }
   }
 
-  /// Runs a program, and stops it if the lock is lost. A non-strict `etch lock` lets it continue, as etcdctl does.
+  /// Runs a program, and stops it if the lock is lost. Under the name etcdctl, it lets the program continue.
   func run(_ program: [String], holding lock: LockResponse, _ lease: KeptLease) async throws {
     let session = invocation.session
-    let name = program[0].escapingControls
-    let stopsAtLoss = session.mode != .oneShot || session.settings.isStrict || session.settings.treatsWarningsAsErrors
     let isStillHeld = Atomic(true)
     let owner = session.programOwner { isStillHeld.load(ordering: .relaxed) }
-    let policy: ChildProcess.StopPolicy = stopsAtLoss ? .standard : .withoutDeadline
+    let policy: ChildProcess.StopPolicy = session.mode == .oneShot ? .patientWhileLocked : .standard
+    if session.program != .etch, session.mode == .oneShot {
+      return try await runChildProcess(program, holding: lock, policy: policy, for: owner)
+    }
     let programTask = Task { try await runChildProcess(program, holding: lock, policy: policy, for: owner) }
     // This task returns true if the lock is lost. It isn't cancelled with the caller, because the lock may be lost
     // while the program shuts down.
     let lossMonitor = Task {
       guard (try? await waitForLoss(of: lock.key, on: lease)) != nil else { return false }
       isStillHeld.store(false, ordering: .relaxed)
-      if stopsAtLoss {
-        // Report the loss now, since the program may be slow to exit.
-        if session.mode == .prompt { session.console.writeErrorLine("stopping \(name), because the lock was lost") }
-        programTask.cancel()
-      } else {
-        warnOfLoss(while: name)
+      // Report the loss now, since the program may be slow to exit.
+      if session.mode == .prompt {
+        session.console.writeErrorLine("stopping \(program[0].escapingControls), because the lock was lost")
       }
+      programTask.cancel()
       return true
     }
     let result = await withTaskCancellationHandler {
@@ -189,34 +188,15 @@ struct Contender: Sendable {
       programTask.cancel()
     }
     lossMonitor.cancel()
-    let isLost = await lossMonitor.value
-    // Warn if a one-shot `etch lock` was interrupted, but will report success because the program exited with 0.
-    if case .success = result, Task.isCancelled, session.mode == .oneShot, session.program == .etch {
-      session.warnAfterwards(.programWasInterrupted(status: ExitStatus.success))
-    }
-    // Both paths below read the key once more, because the watch may have missed a loss at the last moment.
-    guard stopsAtLoss else {
-      if !isLost, session.program == .etch, (try? await isHeld(lock)) == false { warnOfLoss(while: name) }
-      return try result.get()
-    }
     let loss = ShellError("session expired", cause: "the lock was lost while \(program[0]) was running")
-    if isLost { throw loss }
+    if await lossMonitor.value { throw loss }
     if session.mode != .oneShot { try Task.checkCancellation() }
     try result.get()
-    if try await !isHeld(lock) { throw loss }
-  }
-
-  private func isHeld(_ lock: LockResponse) async throws -> Bool {
-    try await !invocation.etcd.range(.with { $0.key = lock.key }).kvs.isEmpty
-  }
-
-  private func warnOfLoss(while program: String) {
-    let session = invocation.session
-    guard session.program == .etch else { return }
-    session.warnAfterwards(
-      Warning(
-        "the lock was lost while \(program) was running",
-        remedy: "use `etch --strict lock …` to stop the program when this happens"))
+    // A one-shot `etch lock` reports success after a signal, if the program has exited with 0.
+    if Task.isCancelled { session.warnAfterwards(.programWasInterrupted(status: ExitStatus.success)) }
+    // Read the key once more, even after a signal, because the watch may have missed a loss at the last moment.
+    let lastRead = Task { try await invocation.etcd.range(.with { $0.key = lock.key }) }
+    if try await lastRead.value.kvs.isEmpty { throw loss }
   }
 
   private func runChildProcess(

@@ -23,9 +23,9 @@ extension Command {
       receives the environment variables ETCD_LOCK_KEY and ETCD_LOCK_REV. Put -- before the program if it has flags.
       Without a program, etch prints the lock's key and holds the lock until you press Ctrl-C.
 
-      The lock is lost if its key is deleted, or if its lease can't be renewed for a whole TTL. A single `etch lock`
-      command then prints a warning and lets the program continue, like etcdctl. With --strict or --warnings-as-errors,
-      at the prompt and in scripts, etch stops the program and its children.
+      The lock is lost if its key is deleted, or if its lease can't be renewed for a whole TTL. etch then stops the
+      program and its children, and fails. They are also killed if etch itself is killed. Under the name etcdctl, the
+      program continues in both cases.
 
       End the command with & to hold the lock in the background; the next command runs as soon as the lock is
       acquired. The lock is released by `unwatch` or when the session ends. A script stops if it loses the lock. If a

@@ -54,7 +54,6 @@ extension Session {
     // Messages show only the program's name, because the arguments may contain a password.
     let name = line.commands.compactMap(\.call.first).first?.text ?? "sh"
     let place = script[\.place].map { " (\($0.name):\($0.line))" } ?? ""
-    jobs.backgroundPrograms.add(
-      .init(process: child, name: name + place, check: check, isStrict: settings.isStrict, warn: warnAfterwards))
+    jobs.backgroundPrograms.add(.init(process: child, name: name + place, check: check, warn: warnAfterwards))
   }
 }

@@ -31,7 +31,6 @@ package final class ScriptState: Sendable {
     var isBeforePrompt = false
     /// The leases for which the session has run `lease revoke`.
     var revokedLeases: Set<Int64> = []
-    var hasRunProgram = false
     var secretMarks = SecretMarks()
     /// True once a preview of changes has hidden a secret value.
     var hasHiddenValue = false

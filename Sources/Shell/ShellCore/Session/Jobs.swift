@@ -200,12 +200,8 @@ package final class Jobs: Sendable {
 }
 
 extension Session {
-  /// Fails the job that was keeping a lease alive, unless the session may have ended that lease on purpose.
+  /// Fails the job that was keeping a lease alive, unless the session has revoked that lease.
   package func reportLoss(ofLease id: Int64) throws(ShellError) {
-    if script[\.revokedLeases].contains(id) { return }
-    let message = "lease \(leaseText(id)) has expired or was revoked"
-    // Don't fail a script that has run a program, such as etcdctl, which may have revoked the lease. Only print a note.
-    guard mode == .script, script[\.hasRunProgram] else { throw ShellError(message) }
-    try notePossibleMistake(Warning(message))
+    if !script[\.revokedLeases].contains(id) { throw ShellError("lease \(leaseText(id)) has expired or was revoked") }
   }
 }

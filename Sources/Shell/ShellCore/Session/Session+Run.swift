@@ -50,10 +50,7 @@ extension Session {
       }
     }
     if position.settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isCaptured: isCaptured) { return }
-    if effects.contains(.runsPrograms) {
-      try await jobs.checkLocks(on: position.etcd)
-      script[\.hasRunProgram] = true
-    }
+    if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: position.etcd) }
     guard let redirection = parsed.redirection else {
       return try await invoke(parsed, effects, at: position, on: output)
     }

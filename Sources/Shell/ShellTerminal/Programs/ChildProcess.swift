@@ -9,8 +9,8 @@ package final class ChildProcess: Sendable {
   package enum StopPolicy: Sendable {
     /// Stops the program and its descendants, and kills them after a grace period.
     case standard
-    /// Lets the processes take as long as they need to shut down.
-    case withoutDeadline
+    /// Lets the processes take as long as they need to shut down, unless the owner loses its lock.
+    case patientWhileLocked
     /// Spares the descendants, for a program whose purpose is to start a server.
     case programOnly
   }
@@ -186,7 +186,7 @@ package final class ChildProcess: Sendable {
     guard isFirst else { return }
     let reason: ProcessStopper.Reason = Termination.lastSignal == nil ? .cancellation : .signal
     startThread { [self] in
-      makeStopper().stop(because: reason, with: signal, hasDeadline: policy != .withoutDeadline)
+      makeStopper().stop(because: reason, with: signal, isPatientWhileLocked: policy == .patientWhileLocked)
       state.withLock { state in
         state.stopPhase = .finished
         state.reservationCount -= 1

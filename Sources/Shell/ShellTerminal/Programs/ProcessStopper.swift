@@ -44,12 +44,12 @@ final class ProcessStopper {
   /// Returns when all processes have exited. Waits for those that can't be stopped only while an etcd lock is held.
   ///
   /// - Parameter signal: for the program itself. Its descendants get SIGTERM.
-  func stop(because reason: Reason, with signal: Int32 = SIGTERM, hasDeadline: Bool = true) {
-    let deadline: ContinuousClock.Instant? = hasDeadline ? .now + reason.gracePeriod : nil
+  func stop(because reason: Reason, with signal: Int32 = SIGTERM, isPatientWhileLocked: Bool = false) {
+    var deadline = ContinuousClock.now + reason.gracePeriod
     if reason == .signal { recordGroupSignal() }
     send(signal, to: tree.findMembers().filter { $0 == tree.root && lastSignals[$0] == nil })
     var programEnd = ContinuousClock.now  // The last time at which the program was seen alive.
-    let hasEnded = wait(until: deadline) { members in
+    func haveEnded(_ members: Set<pid_t>) -> Bool {
       if isProgramAlive(among: members) { programEnd = .now }
       let due = members.filter { isDue($0, among: members, because: reason, programEnd: programEnd) }
       for id in send(SIGTERM, to: due) where reason == .leftovers {
@@ -58,7 +58,11 @@ final class ProcessStopper {
       }
       return members.isSubset(of: unstoppable)
     }
-    if !hasEnded { forceStop(after: reason.gracePeriod) }
+    if isPatientWhileLocked {
+      wait(until: nil) { haveEnded($0) || !owner.holdsLock() }
+      deadline = .now + reason.gracePeriod
+    }
+    if !wait(until: deadline, isDone: haveEnded) { forceStop(after: reason.gracePeriod) }
     if !unstoppable.isEmpty { wait(until: nil) { $0.isEmpty || !owner.holdsLock() } }
   }
 
