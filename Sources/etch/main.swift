@@ -25,6 +25,8 @@ do {
   error.endProcess(status: Shell.status(ofFailure: 1, arguments: arguments))
 }
 
+Shell.enableProgramGuards()
+
 var environment: [String: String] = [:]
 var entry = environ
 while let text = entry.pointee {

@@ -18,7 +18,11 @@ extension Session {
 
   /// - Parameter holdsOwnLock: tells whether the command that runs the program still holds a lock for it.
   package func programOwner(holdsOwnLock: @escaping @Sendable () -> Bool) -> ChildProcess.Owner {
-    ChildProcess.Owner(console: console, warn: warnAtOnce) { [jobs] in holdsOwnLock() || !jobs.holders.isEmpty }
+    var owner = ChildProcess.Owner(console: console, warn: warnAtOnce) { [jobs] in
+      holdsOwnLock() || !jobs.holders.isEmpty
+    }
+    owner.guardsPrograms = program == .etch
+    return owner
   }
 
   /// Runs a line with `sh`, printing on `output` if there is one, and returns its exit status.

@@ -52,6 +52,7 @@ final class BackgroundPrograms: Sendable {
       if stopping { await program.process.wait() }
       program.check?.removeFiles()
       guard program.process.status == nil else { continue }
+      program.process.dismissGuard()
       program.warn(
         Warning(
           "a background program is still running: \(program.name)",

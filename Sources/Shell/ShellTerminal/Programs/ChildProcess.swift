@@ -22,6 +22,8 @@ package final class ChildProcess: Sendable {
     let warn: @Sendable (String) -> Void
     /// Whether the session holds an etcd lock. While it does, etch waits even for the processes that it can't stop.
     let holdsLock: @Sendable () -> Bool
+    /// Whether a program that starts under a lock gets a ``ProgramGuard``.
+    package var guardsPrograms = false
 
     package init(
       console: Console, warn: @escaping @Sendable (String) -> Void, holdsLock: @escaping @Sendable () -> Bool
@@ -38,6 +40,7 @@ package final class ChildProcess: Sendable {
     /// The number of threads that are signalling. The program isn't reaped meanwhile, so its ID stays reserved.
     var reservationCount = 0
     var stopPhase = StopPhase.notRequested
+    var programGuard: ProgramGuard?
     var status: Int32?
     var waiters: [CheckedContinuation<Int32, Never>] = []
 
@@ -94,12 +97,16 @@ package final class ChildProcess: Sendable {
     let tag = String(UInt64.random(in: (1 << 63)...UInt64.max), radix: 36)
     let outerTags = getenv(ProcessTree.tagVariable).map { String(cString: $0) + "," } ?? ""  // From an enclosing etch.
     let environment = environment(adding: variables + [(ProcessTree.tagVariable, outerTags + tag)])
+    let needsGuard = owner.guardsPrograms && policy != .programOnly && owner.holdsLock()
+    let programGuard = needsGuard ? ProgramGuard(tag: tag) : nil
     do {
       let child = try running.withLock { running throws(ShellError) in
         SignalWitness.start()
         let id = try spawn(
           words, environment: environment, output: output?.write ?? descriptor, withErrors: withErrors, input: input)
         let child = ChildProcess(id: id, tag: tag, policy: policy, owner: owner)
+        programGuard?.watch(id)
+        child.state.withLock { $0.programGuard = programGuard }
         running.append(child)
         return child
       }
@@ -113,6 +120,7 @@ package final class ChildProcess: Sendable {
       }
       return child
     } catch {
+      programGuard?.dismiss()
       if let output { close(output.read) }
       throw error
     }
@@ -176,6 +184,9 @@ package final class ChildProcess: Sendable {
     }
   }
 
+  /// Lets the program outlive etch.
+  package func dismissGuard() { state.withLock { $0.programGuard.take()?.dismiss() } }
+
   /// Begins to stop the program. Its status is reported only when all of its processes have exited.
   package func stop(with signal: Int32 = SIGTERM) {
     let isFirst = state.withLock { state in
@@ -215,6 +226,7 @@ package final class ChildProcess: Sendable {
         if needsKilling { unfinished.append(child) }
       }
       for child in unfinished { child.makeStopper().killNow() }
+      for child in running { child.dismissGuard() }
     }
   }
 
@@ -249,6 +261,7 @@ package final class ChildProcess: Sendable {
   private func reapUnlessReserved() -> Bool {
     let result = state.withLock { state -> (Int32, [CheckedContinuation<Int32, Never>])? in
       guard state.reservationCount == 0 else { return nil }
+      state.programGuard.take()?.dismiss()
       let status = ProcessTable.reap(id)
       state.status = status
       return (status, exchange(&state.waiters, with: []))

@@ -40,6 +40,16 @@ enum ProcessTable {
       && input.path != ProcessDirectory.own.openFile(STDIN_FILENO)?.path
   }
 
+  static var ownExecutable: String? {
+    var path = [CChar](repeating: 0, count: 4096)
+    #if canImport(Darwin)
+      let count = Int(proc_pidpath(getpid(), &path, UInt32(path.count)))
+    #else
+      let count = readlink("/proc/self/exe", &path, path.count)
+    #endif
+    return count > 0 ? String(decoding: path[..<count].map(UInt8.init(bitPattern:)), as: UTF8.self) : nil
+  }
+
   #if canImport(Darwin)
     static func name(of id: pid_t) -> String? {
       var bytes = [UInt8](repeating: 0, count: 256)

@@ -14,12 +14,13 @@ struct ProcessTree {
   /// The tag in the environment of the program's descendants. Nil if only the program itself is to be stopped.
   private let tag: String?
   private let orphans: Orphans?
-  private var members: Set<pid_t> = []  // The result of the last `findMembers`.
+  private var members: Set<pid_t>  // The result of the last `findMembers`.
   /// The processes whose environment doesn't have the tag.
   private var untagged: Set<pid_t> = []
 
   /// - Parameter orphans: if set, the orphans that etch has adopted also count as members, even if they are daemons.
-  init(root: pid_t?, tag: String?, orphans: Orphans? = nil) {
+  init(root: pid_t?, tag: String?, orphans: Orphans? = nil, members: Set<pid_t> = []) {
+    self.members = members
     self.root = root
     self.tag = tag
     self.orphans = orphans
