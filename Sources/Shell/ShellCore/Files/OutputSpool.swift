@@ -6,7 +6,7 @@ import Synchronization
 
 /// Holds the output of `COMMAND > FILE` until it is complete, so that a failed backup doesn't destroy the previous one.
 ///
-/// The system shell then writes the file in place as usual. Renaming a new file over it would break hard links, mounts
+/// The file is then written in place as usual. Renaming a new file over it would break hard links, mounts
 /// and readers that have it open.
 final class OutputSpool: Console.Sink {
   private let path: String
@@ -36,11 +36,11 @@ final class OutputSpool: Console.Sink {
     }
   }
 
-  /// Sends the spooled output to the program that writes the file. If spooling failed, throws without starting it.
-  func send(to program: @autoclosure () -> PipedProgram) async throws(ShellError) {
+  /// Sends the spooled output to the receiver. If spooling failed, throws without opening the file.
+  func send(to receiver: @autoclosure () -> any OutputReceiver) async throws(ShellError) {
     if let error = writeError.withLock({ $0 }) { throw ShellError(DiskError(.write, path, errno: error)) }
     if lseek(descriptor, 0, SEEK_CUR) == 0 { return }  // Without any output, leave the file as it is.
     lseek(descriptor, 0, SEEK_SET)
-    await program().write(contentsOf: descriptor)
+    await receiver().write(contentsOf: descriptor)
   }
 }

@@ -3,7 +3,7 @@ import ShellLanguage
 import ShellTerminal
 import Synchronization
 
-/// Runs a command with its output piped to a line of the system shell, which also implements `> FILE`.
+/// Runs a command with its output piped to a line of the system shell, or redirected to a file.
 struct OutputPipe: Sendable {
   private typealias Canceller = TaskCanceller<Void, any Error>
 
@@ -82,7 +82,13 @@ struct OutputPipe: Sendable {
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
     let isWaiting = !effects.isDisjoint(with: Session.waitingEffects)
     let sink = ProgramOutput(errors: session.console, holdsErrors: !isWaiting) { onExit in
-      PipedProgram([shell, "-c", text], adding: variables, for: session.programOwner, output: output, onExit: onExit)
+      if let path = line.plainFile(with: session.variables),
+        let file = RedirectedFile(path, appends: sign.sign == .append, onFailure: onExit)
+      {
+        return file
+      }
+      return PipedProgram(
+        [shell, "-c", text], adding: variables, for: session.programOwner, output: output, onExit: onExit)
     } onExit: { hasUnreadOutput in
       if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
     }
@@ -115,7 +121,7 @@ struct OutputPipe: Sendable {
     return (result, command.isCancelled && !Task.isCancelled)
   }
 
-  private func end(_ program: PipedProgram) async {
+  private func end(_ program: any OutputReceiver) async {
     await withTaskCancellationHandler {
       await program.end()
     } onCancel: {
@@ -134,15 +140,15 @@ struct OutputPipe: Sendable {
     session.console.writeRaw(String(repeating: " ", count: columns) + "\r")
   }
 
-  private func checkStatus(of program: PipedProgram) async throws {
+  private func checkStatus(of program: any OutputReceiver) async throws {
     let status = await program.status
     guard status != ExitStatus.success else { return }
     // At the prompt, add no message: the program has printed its own, or its status only means "not found". A `put`
     // that stores the pipeline has a message of its own.
-    if session.mode == .prompt || context.feedsPut, program.startFailure == nil {
+    if session.mode == .prompt || context.feedsPut, program.unreportedFailure == nil {
       throw ExitAfterReport(status: status)
     }
-    throw ShellError("exit status \(status)", cause: program.startFailure, status: status, at: sign)
+    throw ShellError("exit status \(status)", cause: program.unreportedFailure, status: status, at: sign)
   }
 }
 
@@ -169,10 +175,10 @@ extension Result<Void, any Error> {
 /// Sends the output of a command to a program, and its errors to the session's console.
 private final class ProgramOutput: Console.Sink {
   private let hasExited = Atomic(false)
-  private let started = Mutex<PipedProgram?>(nil)
+  private let started = Mutex<(any OutputReceiver)?>(nil)
   private let errors: Console
   private let holdsErrors: Bool
-  private let start: @Sendable (_ onExit: @escaping @Sendable () -> Void) -> PipedProgram
+  private let start: @Sendable (_ onExit: @escaping @Sendable () -> Void) -> any OutputReceiver
   private let onExit: @Sendable (_ hasUnreadOutput: Bool) -> Void
 
   /// - Parameters:
@@ -180,7 +186,7 @@ private final class ProgramOutput: Console.Sink {
   ///   - onExit: called when the program ends, and again, with `true`, for each output that comes later.
   init(
     errors: Console, holdsErrors: Bool,
-    start: @escaping @Sendable (_ onExit: @escaping @Sendable () -> Void) -> PipedProgram,
+    start: @escaping @Sendable (_ onExit: @escaping @Sendable () -> Void) -> any OutputReceiver,
     onExit: @escaping @Sendable (_ hasUnreadOutput: Bool) -> Void
   ) {
     self.errors = errors
@@ -192,7 +198,7 @@ private final class ProgramOutput: Console.Sink {
   var hasBegun: Bool { started.withLock { $0 != nil } }
 
   /// The program, which is started on first use.
-  var program: PipedProgram {
+  var program: any OutputReceiver {
     started.withLock { started in
       if let started { return started }
       let program = start { [self] in

@@ -63,6 +63,19 @@ package struct SystemLine: Sendable {
     outline.commands.flatMap { $0.targets(onlyReplaced: onlyReplaced) }.compactMap { $0.path(with: variables) }
   }
 
+  /// The file of a line that is only `> FILE` or `>> FILE`; nil if the system shell might read its name differently.
+  func plainFile(with variables: Variables) -> String? {
+    let generatedTokenCount = 4  // `command -p cat >`
+    guard isFileRedirection, outline.isReliable, outline.tokens.count == generatedTokenCount + 1,
+      let name = outline.tokens.last, name.kind == .word, !name.isComputed,
+      name.variables.allSatisfy({ variables.values[$0.name] != nil })  // The shell itself sets others, such as PWD.
+    else { return nil }
+    // Bash also matches the name against files, and splits its variables.
+    let path = name.expanded(with: variables)
+    let specialCharacters = name.variables.isEmpty ? "~*?[{" : "~*?[{ \t\n"
+    return path.contains(where: specialCharacters.utf8.contains) ? nil : String(validating: path, as: UTF8.self)
+  }
+
   /// The first variable in a target's name that is not set.
   func unknownName(in variables: Variables) -> String? {
     let targets = outline.commands.flatMap { $0.targets() }.filter { !$0.isComputed }
@@ -110,10 +123,13 @@ extension SystemCommand {
 extension SystemToken {
   /// The word with `~` and its variables expanded. Nil for a name such as `out-$(date)`.
   fileprivate func path(with values: Variables) -> String? {
-    if isComputed { return nil }
-    var path = bytes
-    for (name, range) in variables.reversed() { path.replaceSubrange(range, with: values.valueForPrograms(name) ?? []) }
-    return String(decoding: HomePath.expanded(path), as: UTF8.self)
+    isComputed ? nil : String(decoding: HomePath.expanded(expanded(with: values)), as: UTF8.self)
+  }
+
+  fileprivate func expanded(with values: Variables) -> [UInt8] {
+    var text = bytes
+    for (name, range) in variables.reversed() { text.replaceSubrange(range, with: values.valueForPrograms(name) ?? []) }
+    return text
   }
 }
 
