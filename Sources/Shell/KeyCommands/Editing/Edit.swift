@@ -57,7 +57,7 @@ private struct Editing {
 
   /// Runs the editor, and validates and writes the result. Returns false if the user wants to edit again.
   mutating func tryOnce() async throws -> Bool {
-    let status = try await invocation.runInSystemShell(EditedFile.editor, file.path)
+    let status = try await invocation.runInSystemShell(EditedFile.editor(invocation.session.variables), file.path)
     let text = try file.read()
     guard status == 0 else {
       if text == value.text { file.remove() }

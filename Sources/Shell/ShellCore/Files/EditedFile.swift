@@ -8,8 +8,12 @@ import ShellLanguage
 ///
 /// Editors end a text with a newline. If the value has none, one is added for the editor and removed afterwards.
 package struct EditedFile {
-  /// The shell command that opens the file `$1`. VISUAL and EDITOR are unquoted, because they may contain flags.
-  package static let editor = "${VISUAL:-${EDITOR:-vi}} \"$1\""
+  /// The shell command that opens the file `$1`. As in git, VISUAL or EDITOR is the start of that command, so it may
+  /// have flags and quotes.
+  package static func editor(_ variables: Variables) -> String {
+    let editor = ["VISUAL", "EDITOR"].compactMap(variables.valueForPrograms).first { !$0.isEmpty }
+    return (editor.map { String(decoding: $0, as: UTF8.self) } ?? "vi") + #" "$1""#
+  }
 
   package let path: String
   private let originalEndsInNewline: Bool

@@ -84,7 +84,7 @@ struct PromptLoop {
     do {
       let file = try EditedFile(Data(text.utf8), of: Data("line".utf8))
       defer { file.remove() }
-      let status = try await session.run(SystemLine(EditedFile.editor), [file.path])
+      let status = try await session.run(SystemLine(EditedFile.editor(session.variables)), [file.path])
       return LineStart(String(decoding: try file.read(), as: UTF8.self), isEntered: status == 0)
     } catch {
       report(error)
