@@ -17,15 +17,16 @@ extension Invocation {
     let mayBeJSONRecord = value.withUnsafeBytes { $0.contains(text: Self.recordField) }
     var formats: [OutputFormat] = mayBeJSONRecord ? [.json, .ndjson] : []
     let format = lineFormat ?? session.format
-    // A YAML record can't be told from a document such as `version: 1` for the key `version`.
-    if format != .yaml, format != .simple || session.isHex { formats.append(format) }
+    if format != .simple || session.isHex { formats.append(format) }
     guard let found = formats.first(where: { $0.isRecord(value, of: key) }), session.program == .etch,
       !flags[Confirmation.yes]
     else { return }
     let flag = found == .simple ? "--hex" : "-w \(found.rawValue)"
+    let problem = "the new value of \(Quoting.quoted(key)) is that key's whole record (\(flag))"
+    let remedy = "to change only the value, use `get KEY | PROGRAM | put KEY` without \(flag)"
+    // A YAML record can't be told from a document such as `version: 1` for the key `version`, so it stops no script.
+    if found == .yaml { return session.note(Warning(problem, remedy: remedy, at: words.last)) }
     throw .badArguments(
-      "nothing was written, because the new value of \(Quoting.quoted(key)) is that key's whole record (\(flag))",
-      remedy: "to change only the value, use `get KEY | PROGRAM | put KEY` without \(flag); to store the record, add --yes",
-      at: words.last)
+      "nothing was written, because \(problem)", remedy: "\(remedy); to store the record, add --yes", at: words.last)
   }
 }

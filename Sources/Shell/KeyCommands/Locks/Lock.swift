@@ -42,7 +42,8 @@ extension Command {
     let timeToLive = invocation[timeToLive]
     let program = invocation.words.dropFirst().map(\.text)
     if program.isEmpty, invocation.wordsBeforeDashes == 1, invocation.session.program == .etch {
-      throw ShellError.badArguments("no program follows --", remedy: "add the program, or omit -- to only hold the lock")
+      throw ShellError.badArguments(
+        "no program follows --", remedy: "add the program, or omit -- to only hold the lock")
     }
     try await invocation.untilInterrupted {
       try await contender.acquire(as: "holding the lock", running: program, timeToLive: timeToLive) {

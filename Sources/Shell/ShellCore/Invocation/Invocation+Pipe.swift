@@ -37,9 +37,8 @@ extension Invocation {
   /// True if a typed pipe begins with a pager or a search, whose results a person usually reads.
   /// That excludes `| grep … | jq` and `| grep ^port`, which need the values by themselves.
   package var feedsPagerOrSearch: Bool {
-    guard typedPipeProgram.map(Self.searchTools.contains) == true, let commands = typedPipeline?.commands else {
-      return feedsPager
-    }
+    guard typedPipeProgram.map(Self.searchTools.contains) == true, let line = typedPipeline else { return feedsPager }
+    let commands = ExternalProgram(line: line, readsOutput: true).commands
     return !commands.contains { Self.jsonTools.contains($0.name) || $0.words.contains { $0.text.contains("^") } }
   }
 

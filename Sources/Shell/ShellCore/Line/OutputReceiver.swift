@@ -33,7 +33,9 @@ final class RedirectedFile: OutputReceiver {
   init?(_ path: String, appends: Bool, onFailure: @escaping @Sendable () -> Void) {
     var info = stat()
     let isOrdinary = stat(path, &info) != 0 || info.st_mode & S_IFMT == S_IFREG
-    guard path == "/dev/null" || (isOrdinary && !path.hasPrefix("/dev/") && !path.hasPrefix("/proc/")) else { return nil }
+    guard path == "/dev/null" || (isOrdinary && !path.hasPrefix("/dev/") && !path.hasPrefix("/proc/")) else {
+      return nil
+    }
     let descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | (appends ? O_APPEND : O_TRUNC), 0o666)
     guard descriptor >= 0 else { return nil }
     self.path = path

@@ -50,8 +50,7 @@ struct PipelineCheck: Sendable {
   ///   - isJob: true if etch waits for the line, although it ends in `&`.
   init?(_ line: SystemLine, isStored: Bool, isJob: Bool = false) {
     let outline = line.outline
-    // Without `wait`, a background pipeline outlives the shell that should hear of its failure.
-    let isAwaited = isJob || outline.commands.contains { $0.name == "wait" }
+    let isAwaited = isJob || outline.waitsForBackground
     let pipelines = outline.pipelines.filter { !$0.isHandled && (isAwaited || !$0.isInBackground) }
     guard outline.isReliable, !pipelines.isEmpty else { return nil }
     directory = UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")

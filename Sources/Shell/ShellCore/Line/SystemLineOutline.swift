@@ -70,7 +70,14 @@ struct SystemLineOutline: Sendable {
     }
   }
 
-  var hasPipe: Bool { tokens.contains { $0.kind == .separator && ["|", "|&"].contains($0.text) } }
+  /// Without `wait`, a background pipeline outlives the shell that should hear of its failure.
+  var waitsForBackground: Bool { commands.contains { $0.name == "wait" } }
+
+  /// True if the line has a pipe whose programs can't be checked.
+  var hasUncheckedPipe: Bool {
+    guard isReliable else { return tokens.contains { $0.kind == .separator && ["|", "|&"].contains($0.text) } }
+    return !waitsForBackground && pipelines.contains { $0.isInBackground && !$0.isHandled }
+  }
 
   private mutating func read(at index: Int) {
     let token = tokens[index]

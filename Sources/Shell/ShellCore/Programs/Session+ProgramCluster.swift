@@ -15,17 +15,24 @@ extension Session {
     GlobalFlags.endpoints, GlobalFlags.context, GlobalFlags.discoveryDomain
   ).map(\.variable)
 
-  /// Throws if the program runs an etch or etcdctl that would use another address than this session, without naming it.
+  /// Throws if the program runs an etch or etcdctl that would use another address than this session, without naming it,
+  /// or that would write to the cluster of a read-only session.
   func checkCluster(of external: ExternalProgram) throws(ShellError) {
     guard program == .etch, !node.isDefaultForPrograms else { return }
     let assignedNames = external.commands.flatMap(\.words).compactMap(\.assignedName)
     if assignedNames.contains(where: Self.selectingVariables.contains) { return }
     let calls = external.clientCalls(table)
-    for call in calls where reliesOnDefaultCluster(call) {
-      guard let cause = otherCluster(usedBy: call) else { continue }
-      throw ShellError.badArguments(
-        "the line was not run, because its \(call.program.rawValue) would not connect to this session's cluster",
-        cause: cause, remedy: remedy(for: call))
+    for call in calls where !namesCluster(call) {
+      let parsed = parse(call)
+      if let parsed, !parsed.usesNode, !parsed.command.wraps { continue }
+      if let cause = otherCluster(usedBy: call) {
+        throw ShellError.badArguments(
+          "the line was not run, because its \(call.program.rawValue) would not connect to this session's cluster",
+          cause: cause, remedy: remedy(for: call))
+      }
+      if let parsed, parsed.effects.writes, settings.isReadOnly, !settings.writes.isDryRun {
+        throw WriteBan.readOnly.refusal(of: parsed.command, mode)
+      }
     }
     guard calls.isEmpty, let cause = otherCluster(usedBy: nil) else { return }
     // Only print a note, because most programs don't use etcd.
@@ -39,20 +46,20 @@ extension Session {
         repetition: external.readsOutput ? .once : .always))
   }
 
-  private func reliesOnDefaultCluster(_ call: ExternalProgram.ClientCall) -> Bool {
+  private func namesCluster(_ call: ExternalProgram.ClientCall) -> Bool {
     let flags = call.arguments.prefix { $0.text != "--" }.map { String($0.text.prefix { $0 != "=" }) }
-    if flags.contains(where: Self.selectingFlags.contains) { return false }
-    guard let first = call.arguments.first else { return true }
+    if flags.contains(where: Self.selectingFlags.contains) { return true }
+    guard let first = call.arguments.first else { return false }
     // `etch serve` and `etch -- PROGRAM` start their own node, and the `$FLAGS` of `etcdctl $FLAGS …` may name any.
-    if ["serve", "--"].contains(first.text) || first.isComputed || first.variables.first?.range.lowerBound == 0 {
-      return false
-    }
+    return ["serve", "--"].contains(first.text) || first.isComputed || first.variables.first?.range.lowerBound == 0
+  }
+
+  /// The call's command. Its arguments may be incomplete, as after `xargs`.
+  private func parse(_ call: ExternalProgram.ClientCall) -> CommandTable.Parsed? {
     let words = call.arguments.map { Word($0.bytes) }
+    guard !words.isEmpty else { return nil }
     let globals = table.commonFlags + GlobalFlags.connection
-    guard let parsed = (try? table.parse(words, globals: globals)) ?? (try? table.head(of: words[...]).parsed) else {
-      return true
-    }
-    return parsed.usesNode || parsed.command.wraps
+    return (try? table.parse(words, globals: globals)) ?? (try? table.head(of: words[...], globals: globals).parsed)
   }
 
   private func inheritedValue(of flag: Flag, by call: ExternalProgram.ClientCall?) -> String? {

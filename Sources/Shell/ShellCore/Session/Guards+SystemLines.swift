@@ -14,10 +14,10 @@ extension Guards {
       {
         throw misplaced.error(at: output.sign, hiding: session.secretFinder)
       }
-      if isStored, let outline = layer.systemLine?.outline, !outline.isReliable, outline.hasPipe {
+      if isStored, layer.systemLine?.outline.hasUncheckedPipe == true {
         throw ShellError.badArguments(
           "the line was not run, because etch cannot tell whether each program in its pipeline succeeds",
-          cause: "the line has a syntax error, or syntax such as <<, (( or a backslash within backticks",
+          cause: "the line has a syntax error, or syntax such as &, <<, (( or a backslash within backticks",
           remedy: "simplify the line, or leave the check to a shell with `bash -o pipefail -c '…'`",
           at: layer.redirection?.output?.sign ?? layer.words.first)
       }

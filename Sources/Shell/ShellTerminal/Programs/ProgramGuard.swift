@@ -18,7 +18,8 @@ package struct ProgramGuard: Sendable {
 
   /// Call this at startup. If a guard has started this process, kills the guarded program and exits.
   package static func enableOrTakeOver() {
-    guard let fields = getenv(variable).map({ String(cString: $0).split(separator: " ") }), let tag = fields.first else {
+    guard let fields = getenv(variable).map({ String(cString: $0).split(separator: " ") }), let tag = fields.first
+    else {
       return isEnabled.store(true, ordering: .relaxed)
     }
     let console = Console(sink: FileSink())
