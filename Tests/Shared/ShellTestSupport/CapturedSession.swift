@@ -33,6 +33,7 @@ final class CapturedSession: Sendable {
     let console = Console(sink: sink, to: isTerminal ? .terminal(isColored: false) : .stream)
     var node = Session.Node(etcd: etcd, name: isRemote ? "remote" : "memory", kind: isRemote ? .remote : .memory)
     node.lab = lab
+    node.monitor = CallMonitor()
     node.user = connection.user
     session = Session(
       node: node, console: console, input: input, mode: mode, table: .standard, program: program,

@@ -68,6 +68,7 @@ final class Stage: Sendable {
     witness = Witness(base: node, whenCalled: whenCalled)
     var used = Session.Node(etcd: witness, name: "memory", kind: .memory)
     used.lab = lab
+    used.monitor = CallMonitor()
     session = Session(
       node: used,
       console: Console(

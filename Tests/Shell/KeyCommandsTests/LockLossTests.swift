@@ -71,6 +71,44 @@ struct LockLossTests {
     #expect(captured.sink.errors.contains("session expired"))
   }
 
+  @Test("A single command stops its program when the lock is lost, except under the name etcdctl")
+  func singleCommand() async throws {
+    let etcd = try await RealEtcd.start(.etch)
+    let output = try await runInShell(
+      """
+      export ETCDCTL_ENDPOINTS=\(etcd.clientURL); ln -s "$ETCH" etcdctl
+      etch lock /l -- sh -c 'etch del $ETCD_LOCK_KEY >/dev/null; sleep 600' 2>/dev/null; echo $?
+      ./etcdctl lock /l -- sh -c 'etch del $ETCD_LOCK_KEY'; echo $?
+      """)
+    #expect(output.text == "1\n1\n0\n", "\(output)")
+  }
+
+  @Test(
+    "A program under a lock and its children are killed with etch",
+    arguments: [
+      "lock /l -- sh job", "lock /l -- env -i /bin/sh job", "-c 'lock /l &' -c '!sh job'",
+      "-c 'lock /l &' -c '!sh job &' -c 'sleep 600'",
+    ])
+  func killed(arguments: String) async throws {
+    // The pipe ends only when the last process that could write to it is gone.
+    let output = try await runInShell(
+      """
+      echo 'sleep 600 & echo started; kill -9 $(cat pid); wait' > job
+      { sh -c 'echo $$ > pid; exec etch --nodes 1 "$@"' sh \(arguments); } 2>&1 | grep -o 'started\\|killed sleep'
+      """)
+    #expect(output.text == "started\nkilled sleep\n", "\(output)")
+  }
+
+  @Test("A background program survives a script that releases its lock and ends")
+  func released() async throws {
+    let output = try await runInShell(
+      """
+      mkfifo gate
+      { etch --nodes 1 -c 'lock /l &' -c '!cat gate &' 2>/dev/null; echo survived > gate; } | tail -n 1
+      """)
+    #expect(output.text == "survived\n", "\(output)")
+  }
+
   @Test("A waiting lock names the holder, and fails once its own lease is gone")
   func waiter() async throws {
     let etcd = try EtcdNode.boot()
@@ -87,10 +125,9 @@ struct LockLossTests {
   }
 
   @Test(
-    "A script fails if it loses a lease, unless it may have revoked the lease itself",
+    "A script fails if it loses a lease, unless it has revoked the lease itself",
     arguments: [
-      (before: "", revokes: false, flag: "off", status: Int32(1)), ("", true, "all", 0), ("!true", false, "on", 0),
-      ("!true", false, "all", 128),
+      (before: "", revokes: false, flag: "off", status: Int32(1)), ("", true, "all", 0), ("!true", false, "off", 1),
     ])
   func lostLease(before: String, revokes: Bool, flag: String, status: Int32) async throws {
     let etcd = try EtcdNode.boot()

@@ -131,17 +131,70 @@ struct PutPipelineTests {
     #expect(output.status == status && output.text == expected + "\n", "\(output)")
   }
 
-  @Test("A program named put still gets a script's pipe, and so does a line for etcdctl")
+  @Test("A program named put gets only the pipe of a line for etcdctl")
   func program() async throws {
     let folder = TemporaryFolder()
-    try folder.write("#!/bin/sh\necho \"$1 $(cat)\"\n", to: "put")
-    let job = "etch --nodes 1 -c 'put /a 1'"
+    try folder.write("#!/bin/sh\necho \"$1\" $(cat)\n", to: "put")
     let output = try await folder.bash(
-      """
-      chmod +x put; PATH=$PATH:$PWD \(job) -c 'get /a | put x'; \(job) -v PATH="$PATH:$PWD" -c 'get /a | put y'
-      \(job) -c 'etcdctl get /a | put /b'
-      """)
-    #expect(output.status == 127 && output.text == "OK\nx 1\nOK\ny 1\nOK\n", "\(output)")
+      "chmod +x put; PATH=$PATH:$PWD etch --nodes 1 -c 'put /a 1' -c 'get /a | put x' -c 'etcdctl get x | put y'")
+    #expect(output.status == 0 && output.text == "OK\nOK\ny x 1\n", "\(output)")
+  }
+
+  @Test(
+    "Binary output is stored as it is, and several lines end as their source does",
+    arguments: [
+      ("jwAR/kIK", "base64 -d", [0x8f, 0, 0x11, 0xfe, 0x42, 0x0a]),
+      ("jwAR/kI=", "base64 -d", [0x8f, 0, 0x11, 0xfe, 0x42]),
+      (#"$'a\nb\n'"#, "sort", [97, 10, 98, 10]), (#"$'a\nb'"#, "sort", [97, 10, 98]), (#"$'a\n'"#, "sort", [97]),
+      (#"$'a\r\nb\r\n'"#, "cat", [97, 13, 10, 98, 13, 10]),
+    ] as [(String, String, [UInt8])])
+  func finalNewline(source: String, program: String, expected: [UInt8]) async throws {
+    let stage = try await stage(.script)
+    let outcome = await stage.run("put /in \(source)\nget /in | \(program) | put /out")
+    #expect(try await stage.node.range(RangeRequest("/out")).kvs.first?.value == Data(expected), "\(outcome)")
+  }
+
+  @Test(
+    "A key's own record is stored only with --yes",
+    arguments: [
+      "get /config -w json | cat | put /config", "get /config -w ndjson | put /config",
+      "let v = get /config -w json | cat\nput /config $v",
+    ])
+  func record(lines: String) async throws {
+    let stage = try await stage(.script)
+    let outcome = await stage.run(lines)
+    #expect(outcome.status == 128 && outcome.errors.contains("whole record"), "\(outcome)")
+    #expect(try await stage.contents() == ["/config": #"{"port":80}@2"#])
+    #expect(await stage.run(lines + " --yes").status == 0)
+  }
+
+  @Test(
+    "Rounding is judged against the source",
+    arguments: [
+      ("get /odd | sed s/993/992/ | put /new", false), ("get /odd | tr -dc 0-9 | sed s/993/992/ | put /new", false),
+      ("get /even | cat | put /odd", true), ("get /odd | sed s/993/995/ | put /new", true),
+    ])
+  func rounding(line: String, isStored: Bool) async throws {
+    let seed = #"put /odd {"id":9007199254740993}\#nput /even {"id":9007199254740992}"#
+    let outcome = try await stage(.script).run("\(seed)\n\(line)")
+    #expect((outcome.status == 0) == isStored && outcome.errors.contains("rounded id") != isStored, "\(outcome)")
+  }
+
+  @Test("--lease 0 detaches the key from its lease")
+  func detaching() async throws {
+    let stage = try await stage(.script)
+    await stage.run("put /session 1 --ttl 600\nget /session | tr 1 2 | put /session --lease 0")
+    let stored = try await stage.node.range(RangeRequest("/session")).kvs.first
+    #expect(stored?.value == Data("2".utf8) && stored?.lease == 0)
+  }
+
+  @Test("Only a -w on the line changes what let stores from a pipeline")
+  func letFormat() async throws {
+    let stage = try await stage(.script)
+    await stage.run(
+      ":set output ndjson\nlet a = get /config | cat\nlet b = get /config -w json | cat\nput /a $a\nput /b $b")
+    let contents = try await stage.contents()
+    #expect(contents["/a"] == #"{"port":80}@3"# && contents["/b"]?.hasPrefix(#"{"header""#) == true, "\(contents)")
   }
 
   @Test("Of two scripts that edit one counter at once, one fails")

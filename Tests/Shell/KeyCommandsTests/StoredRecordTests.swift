@@ -3,27 +3,28 @@ import Testing
 @testable import ShellOutput
 @testable import ShellTestSupport
 
-@Suite("put warns if it would store a key's record in place of its value", .timeLimit(.minutes(5)))
+@Suite("put refuses to store a key's record in place of its value", .timeLimit(.minutes(5)))
 struct StoredRecordTests {
   private static let settings = OutputFormat.allCases.dropFirst().map { "output \($0.rawValue)" } + ["hex on"]
 
   private func run(_ lines: String, with setting: String) async throws -> (outcome: Stage.Outcome, isWritten: Bool) {
     let stage = try await Stage(for: .named("put"))
-    let outcome = await stage.run(":set \(setting)\n:set warnings-as-errors on\n\(lines)")
+    let outcome = await stage.run(":set \(setting)\n\(lines)")
     return (outcome, try await stage.contents()["/other"] != "80@2")
   }
 
   @Test(
     arguments: settings,
     [
-      "let v = get /other | cat\nput /other $v -w simple", "get /other > out.txt\nput /other -w simple < out.txt",
-      "let v = get /other | cat\ntxn -w simple put /other $v",
+      "get /other > out.txt\nput /other -w simple < out.txt",
+      "get /other > out.txt\nlet v = !cat out.txt\nput /other $v -w simple",
+      "get /other > out.txt\nlet v = !cat out.txt\ntxn -w simple put /other $v",
     ])
   func sameKey(setting: String, lines: String) async throws {
     let (outcome, isWritten) = try await run(lines, with: setting)
+    let isRefused = setting != "output yaml"  // That record looks like any other document.
     #expect(outcome.errors.contains("whole record"), "\(outcome)")
-    let isOnlyNote = setting == "output yaml"
-    #expect(outcome.status == (isOnlyNote ? 0 : 128) && isWritten == isOnlyNote, "\(outcome)")
+    #expect(outcome.status == (isRefused ? 128 : 0) && isWritten != isRefused, "\(outcome)")
   }
 
   @Test(

@@ -98,6 +98,35 @@ struct RedirectionTests {
     await captured.session.end()
   }
 
+  @Test("A plain file is written without a program, in place, and through links")
+  func plainFile() async throws {
+    let output = try await runInShell(
+      """
+      echo old > target; ln -s target soft; echo old > first; ln first hard; echo old > kept; umask 027
+      PATH=/nonexistent "$ETCH" --nodes 1 --keep-going -v n=ew -c 'put a 1' -c 'get a > soft' -c 'get a >> soft' \\
+        -c 'get a > hard' -c 'get a > "n$n" # comment' -c 'get a > /dev/null' -c 'get b > kept' 2>/dev/null
+      cat target first new kept; ls -l new | cut -c 1-10
+      etch --nodes 1 -c 'put a 2' -c 'get a > /dev/stdout' -c 'get a > missing/f' 2>/dev/null | cat; echo " ${PIPESTATUS[0]}"
+      """)
+    #expect(output.text.wholeMatch(of: /OK\n1111old\n-rw-r-----\nOK\n2 [12]\n/) != nil, "\(output)")
+  }
+
+  @Test("A failed write to a plain file fails the line")
+  func fullFile() async throws {
+    let output = try await runInShell(
+      "head -c 9000 /dev/zero > big; trap '' XFSZ; ulimit -f 4; etch --nodes 1 -c 'put a < big' -c 'get a > f'")
+    #expect(output.status == 1 && output.text.contains("cannot write to f: File too large"), "\(output)")
+  }
+
+  @Test("EDITOR may have quotes")
+  func editor() async throws {
+    let output = try await runInShell(
+      """
+      VISUAL= EDITOR="sh -c 'echo new value > \\"\\$0\\"'" etch --nodes 1 -c 'put a old' -c 'edit a' -c 'get a' | tail -n 1
+      """)
+    #expect(output.text == "new value\n", "\(output)")
+  }
+
   @Test("A transaction reads its lines from a file")
   func transaction() async throws {
     let folder = TemporaryFolder()

@@ -90,28 +90,20 @@ struct SeparatorTests {
       (#""${none:-it's}""#, "it's"),
     ])
   func checked(arguments: String, expected: String) async throws {
-    let outcome = try await run(":set strict on\nlet v = !echo \(arguments) | cat\nlet v").0
+    let outcome = try await run("let v = !echo \(arguments) | cat\nlet v").0
     #expect(outcome.status == 0 && outcome.output == expected + "\n", "\(outcome)")
     let stored = try await run("get /app/port | echo \(arguments) | cat | put /a\nget /a").0
     #expect(stored.status == 0 && stored.output.contains("/a\n\(expected)\n"), "\(stored)")
   }
 
   @Test(
-    "As in 0.9.0, a line is neither checked nor waited for after arithmetic or text that resembles other syntax",
-    arguments: ["false $((1)) | cat", "false '[[' | cat", "false 'f()' &\n!wait", "false $((1)) &\n!wait"])
-  func unchecked(line: String) async throws {
-    let (outcome, keys) = try await run(":set strict on\n!\(line)\nput /a 1")
-    #expect(outcome.status == 0 && keys == ["/a"], "\(outcome)")
-  }
-
-  @Test(
-    "Strict mode finds a failure in a block or a default value, unless the piped command itself has 2>/dev/null",
+    "A failure in a block or a default value counts, unless the piped command itself has 2>/dev/null",
     arguments: [
       ("echo ${none:-$(false | cat)}", 1), ("echo ${none:-$(echo a | cat)|b}", 0), ("{ true 2>/dev/null; false; }", 1),
       ("{ true; false; } 2>/dev/null", 0),
     ])
   func silenced(block: String, status: Int32) async throws {
-    #expect(try await run(":set strict on\nlet v = !\(block) | cat").0.status == status)
+    #expect(try await run("!\(block) | cat >/dev/null").0.status == status)
   }
 
   @Test("A file that ends after the backslash runs no part of that line", arguments: ["", "\n", "\r\n"])

@@ -56,13 +56,6 @@ struct WarningTests {
     Mistake("not valid UTF-8", "try $d --keep-going -f f.etch", after: #"printf 'put /a caf\351\n' > f.etch"#),
   ]
 
-  private static let lines = [
-    Mistake("no program follows", "try $d -c 'lock job -- &'"),
-    Mistake("a different cluster", "ETCDCTL_ENDPOINTS=unix://other try $d lock job etch version"),
-    Mistake("a different cluster", "try $d -c '!etch --nodes 1 version > ran || etch del /a'"),
-    Mistake("may point to another cluster", "ETCD_HOST=other try -- touch ran"),
-  ]
-
   /// A correct job may do these too.
   private static let harmless = [
     Mistake("quorum will be 2 of 2", "try --nodes 1 -c 'member add b http://127.0.0.1:1' -c '!touch added'"),
@@ -108,7 +101,7 @@ struct WarningTests {
 
   @Test(
     "A warning stops its command before anything has changed",
-    arguments: TestTier.sample(nodes + files + lines, every: 8)) func stops(mistake: Mistake) async throws
+    arguments: TestTier.sample(nodes + files, every: 8)) func stops(mistake: Mistake) async throws
   {
     let runs = try await runs(of: mistake)
     #expect(runs[0].contains(mistake.warning) && runs[0].hasSuffix("status 128\nnothing has changed\n"), "\(runs[0])")
@@ -120,7 +113,6 @@ struct WarningTests {
     "A warning that can only come afterwards fails the script",
     arguments: [
       "-- true", "--nodes 1 -c '!sleep 2 >/dev/null 2>&1 &'",
-      "--nodes 1 -c 'ls | false | cat'",
       "--nodes 1 lock job -- sh -c 'trap \"exit 0\" TERM; kill $PPID; sleep 600 & wait'",
     ])
   func afterwards(arguments: String) async throws {

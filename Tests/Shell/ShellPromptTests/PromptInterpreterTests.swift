@@ -81,17 +81,12 @@ struct PromptInterpreterTests {
       ("wal dump data", "--replay DATA-DIR"), ("drain m1", "move-leader"),
       ("undo --list", "undo --dry-run"), ("find /tmp -name 'lock*' -delete", "rm /tmp/lock*"),
       ("keys | xargs -n 1 del", "with a pattern"),
-      ("put b 2 && get k > /dev/null && del k", "on its own line"), ("get k | cat;ls", "put `env` before it"),
+      ("put b 2 && get k > /dev/null && del k", "on its own line"), ("get k | cat;ls", "write `env ls`"),
     ])
   func explanations(line: String, answer: String) async throws {
     let prompt = try await AnsweredPrompt(keys: ["k"])
     #expect(try await enter(line, at: prompt).contains(answer))
     #expect(try await prompt.contents == ["k=1"])
-  }
-
-  @Test(arguments: ["grep 'a; rm b' | diff - f", "cat > log 2>&1 && env rm f", "cat > f && cat f; echo done"])
-  func systemProgramsMayFollowAPipe(text: String) {
-    #expect(MisplacedCommand(in: SystemLine(text), .standard, Settings()) == nil)
   }
 
   @Test(arguments: [("ls -t", "bca"), ("ls -ltr", "acb"), ("ll -S", "cab"), ("ls -Sr", "bac")])

@@ -54,7 +54,7 @@ struct CommandTableClusterTests {
   func otherPrograms(line: String) async throws {
     let stage = try Stage(on: EtcdNode.boot(), mode: .prompt)
     let (error, requests) = try await enter(line, on: stage)
-    #expect(error?.contains(/more than once|a different cluster/) == true && requests == [], "\(error ?? "")")
+    #expect(error?.contains(/more than once|would not connect/) == true && requests == [], "\(error ?? "")")
     await stage.session.end()
   }
 

@@ -1,0 +1,156 @@
+import EtcdServer
+import TestSupport
+import Testing
+
+@testable import ShellCore
+@testable import ShellTestSupport
+
+@Suite("A pipeline fails if one of its programs fails", .timeLimit(.minutes(10)))
+struct PipelineFailureTests {
+  private func run(_ lines: String, in mode: Session.Mode = .script) async throws -> Stage.Outcome {
+    let stage = try await Stage(for: .named("get"), mode: mode)
+    let outcome = await stage.run(lines)
+    await stage.session.end()
+    return outcome
+  }
+
+  @Test(
+    arguments: [
+      "cat absent | tr -d x", "grep '[[:digit:]]' absent | sort", "false 'f()' | cat", "false $((1)) | cat",
+      "sh -c 'exit 1' --env test | gzip", "sh -c 'exit 1' grep | cat", "sh -c 'kill -PIPE $$' | cat",
+      "cat absent | head -1", "cat absent | sort | sed 1q", "false | true", "{ exit 3; } | cat", "exec false | cat",
+      "{ set -e; false; echo a; } | cat", "set -e; false | cat", #"echo "$(false | cat)""#, "echo `false | cat`",
+      "f() { false | cat; }; f", "case a in a|b) false | cat;; esac", "false | cat || exit", "false | cat & wait",
+      "for i in 1 2; do if [ $i = 1 ]; then yes; else false; fi | head -1; done", "true || true; false | cat",
+      "if true; then false | cat; fi", "{ grep -q a /dev/null; false; } | wc -l",
+    ], [Session.Mode.script, .prompt])
+  func fails(line: String, mode: Session.Mode) async throws {
+    let outcome = try await run("let v = !\(line)", in: mode)
+    #expect(outcome.status == 1, "\(outcome)")
+  }
+
+  @Test(arguments: [
+    ("yes | head -1", "y"), ("yes | cat | sed 1q", "y"), ("yes | awk '{ print; exit }'", "y"), ("yes | true", ""),
+    ("cat /dev/urandom | LC_ALL=C tr -dc a | head -c 8", "aaaaaaaa"), ("(yes; exit 3) | head -1", "y"),
+    ("echo a | LC_ALL=C /usr/bin/grep b | wc -l | tr -d ' '", "0"), ("(echo a | grep b || true) | cat", ""),
+    ("for f in a b; do [ $f = a ] && echo $f; done | sort", "a"), ("false | cat || echo no", ""),
+    ("if false | true; then echo yes; fi", "yes"), ("! false | false", ""), ("sh -c 'false | cat'", ""),
+    ("false; echo $? | cat", "1"), ("set -- a; echo $1 $# | cat # | false", "a 1"), ("echo 'a|b' \\| | cat", "a|b |"),
+    ("for f do false; done | cat", ""), ("echo a | { read x; echo $x; }|(cat)", "a"),
+  ])
+  func succeeds(line: String, value: String) async throws {
+    let outcome = try await run("let v = !\(line)\nlet v")
+    #expect(outcome.status == 0 && outcome.output == value + "\n", "\(outcome)")
+  }
+
+  @Test(
+    "Some failures are excused only if the output is not stored",
+    arguments: [
+      "cat absent 2>/dev/null | cat", "echo a | grep b | cat", #"echo `echo \\a` | false | cat"#, "false | cat & true",
+    ])
+  func stored(line: String) async throws {
+    #expect(try await run("!\(line)").status == 0)
+    #expect(try await run("let v = !\(line)").status != 0)
+    #expect(try await run("let v = get /app/port | \(line)").status != 0)
+  }
+
+  @Test("Without a temporary directory, a failure still counts and head still works")
+  func withoutTemporaryFiles() async throws {
+    let output = try await runInShell(
+      "export TMPDIR=/nonexistent; for p in yes false; do etch --nodes 1 -c \"!$p | head -1\" 2>/dev/null; echo $?; done"
+    )
+    #expect(output.text == "y\n0\n1\n", "\(output)")
+  }
+
+  @Test(
+    "A background program's failure counts, whatever its arguments",
+    arguments: [("false 'f()'", 1), ("false $((1))", 1), ("false | cat", 1), ("false || true", 0)])
+  func background(line: String, status: Int32) async throws {
+    #expect(try await run("!\(line) &\n!wait").status == status)
+  }
+
+  /// A pipeline, with its outcome as derived from what each program does.
+  private struct Model {
+    private enum Flow { case nothing, lines, endless }
+
+    private static let decoys = [
+      "test", "grep", "'[[:digit:]]'", "'f()'", "'a | b'", #""<<E""#, "'2>/dev/null'", "'|| true'", "case", "$((1|2))",
+      "./diff", #"\|"#, "'; head'", "done", #""$(echo ')')""#, "'#'", "if",
+    ]
+
+    private(set) var programs: [String] = []
+    private(set) var hasFailed = false
+    private var flow = Flow.lines
+    private var hasFoundNothing = false
+    /// True after a program that prints and then fails. A reader that leaves early may or may not be done by then.
+    private var hasFailedAfterOutput = false
+
+    var isEmpty: Bool { flow == .nothing }
+    var mustFailIfStored: Bool { hasFailed || (isEmpty && hasFoundNothing) }
+
+    init(isStored: Bool, using random: inout SeededGenerator) {
+      for _ in 0..<Int.random(in: 1...3, using: &random) { addProgram(isStored: isStored, using: &random) }
+      if flow == .endless { add("head -n 1", leaving: .lines) }
+      programs.append("cat")
+    }
+
+    private mutating func add(_ program: String, leaving flow: Flow) {
+      programs.append(program)
+      self.flow = flow
+    }
+
+    private mutating func addProgram(isStored: Bool, using random: inout SeededGenerator) {
+      let decoys = (0..<2).map { _ in Self.decoys.randomElement(using: &random)! }.joined(separator: " ")
+      let status = [1, 1, 2, 123, 141].randomElement(using: &random)!
+      let failure = "sh -c 'cat >/dev/null; exit \(status)' \(decoys)"
+      switch Int.random(in: 0..<(flow == .endless ? 2 : 10), using: &random) {
+      case 0, 9: add("sh -c cat \(decoys)", leaving: flow)
+      case 1 where !hasFailedAfterOutput:
+        let reader = ["head -n 1", "sed 1q", "awk '{ print; exit }'"].randomElement(using: &random)!
+        add(reader, leaving: flow == .nothing ? .nothing : .lines)
+      case 2 where !hasFailedAfterOutput: add("sh -c 'cat >/dev/null; yes' \(decoys)", leaving: .endless)
+      case 3:
+        add(failure, leaving: .nothing)
+        hasFailed = true
+      case 4:
+        add("sh -c 'cat; echo partial; exit \(status)' \(decoys)", leaving: .lines)
+        (hasFailed, hasFailedAfterOutput) = (true, true)
+      case 5: add("(\(failure) || true)", leaving: .nothing)
+      case 6:
+        add(failure + " 2>/dev/null", leaving: .nothing)
+        hasFailed = hasFailed || isStored
+      case 7:
+        add("grep absent", leaving: .nothing)
+        hasFoundNothing = true
+      default: add("wc -l", leaving: .lines)
+      }
+    }
+  }
+
+  @Test("Generated pipelines fail exactly if a model says so, and then store nothing")
+  func generated() async throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    let stage = try Stage(on: EtcdNode.boot())
+    await stage.run("put /in a")
+    var failureCount = 0
+    let count = TestTier.count(everyday: 100, merge: 1000)
+    for number in 0..<count {
+      let form = number % 3
+      let model = Model(isStored: form != 0, using: &random)
+      let programs = model.programs.joined(separator: " | ")
+      let (line, mustFail) =
+        switch form {
+        case 0: ("get /in | \(programs) >/dev/null", model.hasFailed)
+        case 1: ("let v = !echo a | \(programs)\nput /out $v", model.mustFailIfStored)
+        default: ("get /in | \(programs) | put /out", model.mustFailIfStored || model.isEmpty)
+        }
+      let revision = try await stage.node.currentRevision()
+      let outcome = await stage.run(line)
+      let hasStored = try await stage.node.currentRevision() > revision
+      #expect((outcome.status != 0) == mustFail && hasStored == (form != 0 && !mustFail), "\(line): \(outcome)")
+      if mustFail { failureCount += 1 }
+    }
+    #expect((count / 5...count * 4 / 5).contains(failureCount))
+    await stage.session.end()
+  }
+}
