@@ -1,6 +1,7 @@
 import GoText
 import Platform
 import ShellLanguage
+import ShellTerminal
 
 /// Rewrites a line for the system shell so that it fails if a program in the middle of a pipeline fails.
 ///
@@ -49,8 +50,7 @@ struct PipelineCheck: Sendable {
   ///   - isJob: true if etch waits for the line, although it ends in `&`.
   init?(_ line: SystemLine, isStored: Bool, isJob: Bool = false) {
     let outline = line.outline
-    // Without `wait`, a background pipeline outlives the shell that should hear of its failure.
-    let isAwaited = isJob || outline.commands.contains { $0.name == "wait" }
+    let isAwaited = isJob || outline.waitsForBackground
     let pipelines = outline.pipelines.filter { !$0.isHandled && (isAwaited || !$0.isInBackground) }
     guard outline.isReliable, !pipelines.isEmpty else { return nil }
     directory = UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")
@@ -85,6 +85,18 @@ struct PipelineCheck: Sendable {
     var bytes = Array(line.text.utf8)
     for (index, text) in insertions.sorted(by: { $0.key > $1.key }) { bytes.insert(contentsOf: text.utf8, at: index) }
     text += String(decoding: bytes, as: UTF8.self)
+  }
+
+  /// Throws if the output is stored, and is empty after a predicate has found nothing. Needs the line's files.
+  func refuseEmptyMatch(in output: Console?) throws(ShellError) {
+    guard let output, let result = output.result,
+      let name = predicateFiles.first(where: { directory == nil || access($0.path, F_OK) == 0 })?.name
+    else { return }
+    output.flush()
+    guard result.value.isEmpty else { return }
+    throw ShellError(
+      "the pipeline's output is empty, because \(name) exited with status 1",
+      remedy: "to accept an empty result, write (PROGRAM || true)")
   }
 
   /// Call this when the line has ended.

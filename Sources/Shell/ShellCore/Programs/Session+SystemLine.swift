@@ -18,7 +18,11 @@ extension Session {
 
   /// - Parameter holdsOwnLock: tells whether the command that runs the program still holds a lock for it.
   package func programOwner(holdsOwnLock: @escaping @Sendable () -> Bool) -> ChildProcess.Owner {
-    ChildProcess.Owner(console: console, warn: warnAtOnce) { [jobs] in holdsOwnLock() || !jobs.holders.isEmpty }
+    var owner = ChildProcess.Owner(console: console, warn: warnAtOnce) { [jobs] in
+      holdsOwnLock() || !jobs.holders.isEmpty
+    }
+    owner.guardsPrograms = program == .etch
+    return owner
   }
 
   /// Runs a line with `sh`, printing on `output` if there is one, and returns its exit status.
@@ -39,7 +43,9 @@ extension Session {
       ["sh", "-c", check?.text ?? line.text, "sh"] + arguments, adding: variables, for: programOwner,
       printingOn: output, withErrors: false, input: programInput)
     // At the prompt, the terminal sends Ctrl-C to the program, which decides what it means.
-    return conventions.survivesInterrupts ? await child.wait() : await child.waitOrStop()
+    let status = conventions.survivesInterrupts ? await child.wait() : await child.waitOrStop()
+    if status == ExitStatus.success { try check?.refuseEmptyMatch(in: output) }
+    return status
   }
 
   private func startInBackground(_ line: SystemLine) throws(ShellError) {
@@ -52,7 +58,6 @@ extension Session {
     // Messages show only the program's name, because the arguments may contain a password.
     let name = line.commands.compactMap(\.call.first).first?.text ?? "sh"
     let place = script[\.place].map { " (\($0.name):\($0.line))" } ?? ""
-    jobs.backgroundPrograms.add(
-      .init(process: child, name: name + place, check: check, isStrict: settings.isStrict, warn: warnAfterwards))
+    jobs.backgroundPrograms.add(.init(process: child, name: name + place, check: check, warn: warnAfterwards))
   }
 }
