@@ -163,7 +163,9 @@ let package = Package(
       .target(
         name: "ShellTerminal",
         dependencies: ["Platform", "EtcdAPI", "LineEditing", "ShellLanguage", "ShellOutput", "Essentials"]),
-      .target(name: "ShellInput", dependencies: ["Platform", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal"]),
+      .target(
+        name: "ShellInput",
+        dependencies: ["Platform", "Documents", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal"]),
       .target(
         name: "ShellFlags",
         dependencies: [

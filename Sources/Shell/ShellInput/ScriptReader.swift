@@ -1,3 +1,4 @@
+import Documents
 import Platform
 import ShellLanguage
 import Synchronization
@@ -11,7 +12,8 @@ package final class ScriptReader: LineInput {
     /// How far `input` has been searched for a newline. This avoids rescanning a very long line after each read.
     var searchedEnd = 0
     var isAtEnd = false
-    var decoder: TextFileReader
+    /// Nil for text that was typed or passed as an argument, and so has no encoding or line ends of its own.
+    var decoder: TextFileReader?
     var lineNumber = 0
     var endsWithoutNewline = false
     var looksLikeShellScript = false
@@ -46,18 +48,18 @@ package final class ScriptReader: LineInput {
     self.isTyped = isTyped
     self.size = size
     self.more = more
-    state = Mutex(State(tokenizer: Tokenizer(isTyped: isTyped), decoder: TextFileReader(isFile: size != nil)))
+    state = Mutex(State(tokenizer: Tokenizer(isTyped: isTyped), decoder: isTyped ? nil : TextFileReader(name: name)))
   }
 
   /// Reads a script from memory. `line` is the number of its first line in error messages.
   package convenience init(name: String, text: [UInt8], line: Int = 1, isTyped: Bool = false) {
-    let text = Mutex<[UInt8]?>(text)
+    let text = Mutex<[UInt8]?>(TextFile.decoded(text) ?? text)
     self.init(name: name, isTyped: isTyped) { _ in
       text.withLock { $0.take() }
     } makeCopy: {
       text.withLock { $0 }.map { ScriptReader(name: name, text: $0, line: line) }
     }
-    state.withLock { $0.tokenizer = Tokenizer(line: line, isTyped: isTyped) }
+    state.withLock { $0 = State(tokenizer: Tokenizer(line: line, isTyped: isTyped)) }
   }
 
   /// Sets how `!` lines and lines that end in an operator are tokenized. Call this before reading statements.
@@ -112,13 +114,11 @@ package final class ScriptReader: LineInput {
       var meter = InputMeter(name)
       try meter.add(text: unread + piece.count)
     }
-    state.withLock { state in
-      guard let piece else {
-        state.decoder.finish()
-        state.isAtEnd = true
-        return
-      }
-      let text = state.decoder.read(piece)
+    try state.withLock { state throws(ShellError) in
+      state.isAtEnd = true  // It stays so if the decoder throws, because the rest can't be read either.
+      let text = try state.decoder?.read(piece) ?? piece ?? []
+      state.isAtEnd = piece == nil
+      if text.isEmpty { return }
       if state.input.isEmpty, state.tokenizer.line == 1, Self.namesSystemShell(text) {
         state.looksLikeShellScript = true
       }
@@ -172,8 +172,8 @@ package final class ScriptReader: LineInput {
 
   package var nextLineNumber: Int { state.withLock { $0.tokenizer.line } }
 
-  /// The number of a file's first line that is not valid UTF-8; nil if no such line has been read.
-  package var firstNonUTF8Line: Int? { state.withLock { $0.decoder.firstNonUTF8Line } }
+  /// The number of the first line of a file or pipe that is not valid UTF-8; nil if no such line has been read.
+  package var firstNonUTF8Line: Int? { state.withLock { $0.decoder?.firstNonUTF8Line } }
 
   package var hasMore: Bool { state.withLock { $0.position < $0.input.count } }
 

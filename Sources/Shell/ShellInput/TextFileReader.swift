@@ -1,93 +1,99 @@
+import Documents
 import Platform
+import ShellLanguage
 
-/// Turns a text file into UTF-8 with line feeds, piece by piece, however it was saved.
+/// Turns a file or a pipe into UTF-8 with line feeds, piece by piece. The sizes of the pieces don't affect the result.
 ///
 ///     ef bb bf                 a byte order mark, which some editors write: left out
-///     ff fe …   fe ff …        UTF-16, from Notepad and PowerShell: converted
+///     ff fe …   fe ff …        UTF-16: read to its end, and converted
 ///     … \r … \r                the line ends of old Macs: replaced, if the file has no others
 package struct TextFileReader {
-  /// True for a regular file. The first piece from a pipe may be too short to detect the line endings reliably.
-  let isFile: Bool
-  /// The first line that is not UTF-8, counted from 1. Its bytes are left as they are.
-  package private(set) var firstNonUTF8Line: Int?
+  private static let newline = UInt8(ascii: "\n")
+  private static let carriageReturn = UInt8(ascii: "\r")
+  /// If a file has no line feed within this many bytes, these bytes decide what its line ends are.
+  private static let headSizeMax = 256 << 10
 
-  private var isFirstPiece = true
-  private var utf16Reader: UTF16Reader?
+  /// The first line that is not UTF-8, counted from 1. Its bytes are left as they are.
+  private(set) var firstNonUTF8Line: Int?
+
+  private let name: String
+  /// The start of the file, which is held back until it shows how to read the rest. Nil from then on.
+  private var head: [UInt8]? = []
   private var hasCRLineEndings = false
   /// The number of the next line to check, and the part of it that has been read.
   private var line = 1
   private var unchecked: [UInt8] = []
 
-  private static let newline = UInt8(ascii: "\n")
-  private static let carriageReturn = UInt8(ascii: "\r")
+  init(name: String) { self.name = name }
 
-  package init(isFile: Bool) { self.isFile = isFile }
+  package static func text(of bytes: [UInt8], name: String) throws(ShellError) -> [UInt8] {
+    var reader = TextFileReader(name: name)
+    return try reader.read(bytes) + reader.read(nil)
+  }
 
-  package mutating func read(_ piece: [UInt8]) -> [UInt8] {
-    var text = piece
-    if isFirstPiece {
-      if text.starts(with: [0xEF, 0xBB, 0xBF]) { text.removeFirst(3) }
-      utf16Reader = UTF16Reader(head: text)
-      if utf16Reader != nil { text.removeFirst(2) }
+  /// - Parameter piece: nil at the end of the file.
+  mutating func read(_ piece: [UInt8]?) throws(ShellError) -> [UInt8] {
+    var text = piece ?? []
+    if var start = head.take() {
+      start += text
+      if piece != nil, try needsMore(after: start) {
+        head = start
+        return []
+      }
+      guard let decoded = TextFile.decoded(start) else {
+        throw ShellError(
+          "\(name) begins as UTF-16, but has an incomplete character",
+          remedy: "check that the file is complete, and save it as UTF-8", status: ExitStatus.invalidInput)
+      }
+      text = decoded
+      hasCRLineEndings = Self.usesCRLineEndings(text)
     }
-    if let converted = utf16Reader?.read(text) { text = converted }
-    if isFirstPiece { hasCRLineEndings = usesCRLineEndings(text) }
-    isFirstPiece = false
     if hasCRLineEndings { text = text.map { $0 == Self.carriageReturn ? Self.newline : $0 } }
-    if isFile { validateUTF8(text) }
+    validateUTF8(text, isLast: piece == nil)
     return text
   }
 
-  private func usesCRLineEndings(_ text: [UInt8]) -> Bool {
-    // A text that starts with `#` and has no inner LF would be a single comment. In that case, any CR counts as a line
-    // end, except in the last two bytes, which may be a final CRLF.
-    let isOneComment = text.first == UInt8(ascii: "#") && !text.dropLast().contains(Self.newline)
-    if isOneComment { return text.dropLast(2).contains(Self.carriageReturn) }
-    guard isFile, !text.contains(Self.newline) else { return false }
+  private func needsMore(after start: [UInt8]) throws(ShellError) -> Bool {
+    guard TextFile.isUTF16(start) else { return start.count < Self.headSizeMax && !start.contains(Self.newline) }
+    var meter = InputMeter(name, remedy: "save the file as UTF-8")
+    try meter.add(text: start.count)
+    return true
+  }
+
+  private static func usesCRLineEndings(_ text: [UInt8]) -> Bool {
+    let head = text.prefix(headSizeMax)
+    let firstLine = head.prefix { $0 != newline }
+    // A comment would hide all text up to the first line feed.
+    if head.first == UInt8(ascii: "#") { return firstLine.split(separator: carriageReturn).count > 1 }
+    guard firstLine.count == head.count else { return false }
     // Ignore a single CR in the middle of the text, which is more likely to be part of a value.
-    return text.last == Self.carriageReturn || text.count { $0 == Self.carriageReturn } > 1
+    return head.last == carriageReturn || head.count { $0 == carriageReturn } > 1
   }
 
   /// Validates the complete lines as UTF-8. A partial line is deferred, as a character may continue in the next piece.
-  private mutating func validateUTF8(_ text: [UInt8]) {
+  private mutating func validateUTF8(_ text: [UInt8], isLast: Bool) {
     guard firstNonUTF8Line == nil else { return }
-    // Try memchr first, because it is much faster than `lastIndex` if the text has no newline.
-    guard memchr(text, Int32(Self.newline), text.count) != nil, let end = text.lastIndex(of: Self.newline) else {
-      unchecked += text
-      return
+    unchecked += text
+    let (lineCount, partialSize) = text.withUnsafeBytes(Self.countLines)
+    guard lineCount > 0 || isLast else { return }
+    let lines = unchecked.dropLast(isLast ? 0 : partialSize)
+    if String(validating: lines, as: UTF8.self) == nil {
+      let flawed = lines.split(separator: Self.newline, omittingEmptySubsequences: false)
+        .firstIndex { String(validating: $0, as: UTF8.self) == nil }
+      firstNonUTF8Line = flawed.map { line + $0 }
     }
-    defer { unchecked = Array(text[(end + 1)...]) }
-    let (isASCII, lineCount) = text.withUnsafeBytes(Self.scan)
-    if !isASCII || unchecked.contains(where: { $0 >= 0x80 }) {
-      let lines = unchecked + text[...end]
-      if String(validating: lines, as: UTF8.self) == nil {
-        let flawed = lines.split(separator: Self.newline, omittingEmptySubsequences: false)
-          .firstIndex { String(validating: $0, as: UTF8.self) == nil }
-        firstNonUTF8Line = flawed.map { line + $0 }
-      }
-    }
+    unchecked = Array(unchecked[lines.endIndex...])
     line += lineCount
   }
 
-  /// Counts the newlines, and tests for non-ASCII bytes by combining their high bits eight bytes at a time.
-  private static func scan(_ text: UnsafeRawBufferPointer) -> (isASCII: Bool, lineCount: Int) {
-    let alignedEnd = text.count & ~7
-    var bits = text[alignedEnd...].reduce(0) { $0 | UInt64($1) }
-    for offset in stride(from: 0, to: alignedEnd, by: 8) {
-      bits |= text.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
-    }
+  /// The number of line feeds, and of the bytes after the last one.
+  private static func countLines(in text: UnsafeRawBufferPointer) -> (count: Int, partialSize: Int) {
     var count = 0
     var start = 0
     while start < text.count, let end = memchr(text.baseAddress! + start, Int32(newline), text.count - start) {
       count += 1
       start = UnsafeRawPointer(end) - text.baseAddress! + 1
     }
-    return (bits & 0x8080_8080_8080_8080 == 0, count)
-  }
-
-  /// Checks the last line, which needs no line end.
-  package mutating func finish() {
-    if firstNonUTF8Line == nil, String(validating: unchecked, as: UTF8.self) == nil { firstNonUTF8Line = line }
-    unchecked = []
+    return (count, text.count - start)
   }
 }

@@ -26,7 +26,7 @@ enum ConfigFileReader {
   ) throws(EtcdError) -> FlagValues {
     func position(_ place: Document.Place?) -> String { name + (place.map { ":\($0.line):\($0.column)" } ?? "") }
     func refusal(_ place: Document.Place?, _ text: String) -> EtcdError { .refusal("\(position(place)): \(text)") }
-    guard let text = decode(bytes) else {
+    guard let text = TextFile.decoded(bytes).flatMap({ String(validating: $0, as: UTF8.self) }) else {
       throw .refusal("\(name): the file isn't UTF-8 or UTF-16 text", remedy: "save the file as UTF-8")
     }
     let node: Document
@@ -60,19 +60,6 @@ enum ConfigFileReader {
       values.set(flag, to: flagValue.text, from: .configFile)
     }
     return values
-  }
-
-  private static func decode(_ bytes: [UInt8]) -> String? {
-    let byteOrderMark = bytes.prefix(2)
-    if byteOrderMark == [0xff, 0xfe] || byteOrderMark == [0xfe, 0xff] {
-      let (highOffset, lowOffset) = byteOrderMark[0] == 0xff ? (1, 0) : (0, 1)  // FF FE means little-endian.
-      let units = stride(from: 2, to: bytes.count - 1, by: 2).map { index in
-        UInt16(bytes[index + highOffset]) << 8 | UInt16(bytes[index + lowOffset])
-      }
-      return String(validating: units, as: UTF16.self)
-    }
-    let hasUTF8Mark = bytes.starts(with: [0xef, 0xbb, 0xbf])
-    return String(validating: hasUTF8Mark ? bytes.dropFirst(3) : bytes[...], as: UTF8.self)
   }
 
   /// The error for a file with lines such as `ETCD_NAME=a` instead of YAML.

@@ -20,8 +20,7 @@ struct StartupFile: Sendable {
   func contexts(_ table: CommandTable) throws(ShellError) -> Contexts {
     var contexts = Contexts()
     guard try exists else { return contexts }
-    var file = TextFileReader(isFile: true)
-    let bytes = file.read(try self.bytes())
+    let bytes = try TextFileReader.text(of: self.bytes(), name: path)
     var position = 0
     var tokenizer = Tokenizer(rule: table.systemLineRule())
     while true {

@@ -51,8 +51,10 @@ extension ConfigurationFile {
   /// Parses a systemd unit, a YAML file or an environment file. YAML starts with `---`, `%YAML`, `{` or `key:`.
   init(_ contents: [UInt8]) throws(Document.Flaw) {
     self.init()
-    var reader = TextFileReader(isFile: true)
-    let text = String(decoding: reader.read(contents), as: UTF8.self)
+    guard let bytes = try? TextFileReader.text(of: contents, name: "the file") else {
+      throw Document.Flaw("the file isn't UTF-8 or UTF-16 text")
+    }
+    let text = String(decoding: bytes, as: UTF8.self)
     let lines = text.split(whereSeparator: \.isNewline).map { $0.drop(while: \.isWhitespace) }
     guard let first = lines.first(where: { !$0.isEmpty && !$0.hasPrefix("#") }) else { return }
     if lines.contains(where: { $0.hasPrefix("[Service]") }) {
