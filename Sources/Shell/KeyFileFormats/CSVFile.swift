@@ -1,3 +1,4 @@
+import Documents
 import Essentials
 import EtcdAPI
 import ShellLanguage
@@ -35,6 +36,8 @@ struct CSVFile {
   private var rest: ArraySlice<UInt8>
   private let delimiter: UInt8
   private var line = 1
+  /// Where a line break in a quoted cell differs from the file's line ends, and so is part of the value as it is.
+  private var linesWithOwnCRLF: Set<Int> = []
 
   private static let space = UInt8(ascii: " ")
   private static let newline = UInt8(ascii: "\n")
@@ -68,13 +71,16 @@ struct CSVFile {
       let column = "has the unknown column \(Quoting.shown(Array(name.utf8)))"
       let message = "\(column), which is ignored"
       // Ignoring a TTL or a lease loses data, since the keys would never expire. Other columns count as comments.
-      if name == "ttl" || name == "lease" {
+      if name != "ttl", name != "lease" {
+        text.note(message, kind: name, line: start + 1)
+      } else if text.needsLeaseColumns {
         try text.reportGap("\(column), which is left out", plainly: message, line: start + 1)
       } else {
-        text.note(message, kind: name, line: start + 1)
+        try text.warn(message, kind: name, line: start + 1)
       }
     }
     var file = CSVFile(rest: bytes[(lines[start].endIndex + 1)...], delimiter: header.delimiter, line: start + 2)
+    file.linesWithOwnCRLF = text.linesWithOwnCRLF
     var list = KeyList()
     while !file.rest.isEmpty {
       let line = file.line
@@ -87,6 +93,7 @@ struct CSVFile {
       }
       let cells = row.map { header.isPadded && !$0.isQuoted ? Array($0.bytes.trimmed) : $0.bytes }
       if let (key, value) = try pair(in: cells, below: header, line: line, &text) {
+        if !row[header.key].isQuoted { try text.checkEdges(of: key, line: line) }
         try list.add(Data(key), Data(value), line: line, &text)
       }
     }
@@ -134,6 +141,7 @@ struct CSVFile {
   /// Reads a row and its line end; nil if its quotes are wrong.
   private mutating func row() -> [(bytes: [UInt8], isQuoted: Bool)]? {
     var cells: [(bytes: [UInt8], isQuoted: Bool)] = []
+    rest = TextFile.withoutMark(rest)
     repeat {
       let start = rest.drop { $0 == Self.space }
       if start.first == Self.quote {
@@ -160,7 +168,10 @@ struct CSVFile {
         }
         rest.removeFirst()  // A doubled quote stands for one quote.
       }
-      if byte == Self.newline { line += 1 }
+      if byte == Self.newline {
+        if linesWithOwnCRLF.contains(line) { cell.append(UInt8(ascii: "\r")) }
+        line += 1
+      }
       cell.append(byte)
     }
     return nil

@@ -1,3 +1,4 @@
+import Documents
 import Essentials
 import EtcdAPI
 import ShellLanguage
@@ -14,6 +15,8 @@ struct EnvFile {
   private var isExported = false
 
   private static let newline = UInt8(ascii: "\n")
+  /// How shells write a single quote within single quotes.
+  private static let quoteInQuotes = Array(#"'\''"#.utf8)
   private static let escapes = Dictionary(uniqueKeysWithValues: zip("nrt\"\\$`".utf8, "\n\r\t\"\\$`".utf8))
 
   static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
@@ -38,9 +41,11 @@ struct EnvFile {
 
   /// Reads up to the `=`; nil if the line is empty or a comment.
   private mutating func name(_ text: KeyFileText) throws(ShellError) -> ArraySlice<UInt8>? {
+    rest = TextFile.withoutMark(rest)
     guard let first = restOfLine.trimmed.first, first != UInt8(ascii: "#") else { return nil }
     let beforeEquals = restOfLine.prefix { $0 != UInt8(ascii: "=") }
     var words = beforeEquals.split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
+    for word in words { try text.checkEdges(of: word.trimmingPrefix("export".utf8), line: line) }
     isExported = words.count == 2 && words[0].elementsEqual("export".utf8)
     if isExported { words.removeFirst() }
     guard words.count == 1, beforeEquals.count < restOfLine.count else {
@@ -67,11 +72,6 @@ struct EnvFile {
     } else {
       // A # begins a comment only after whitespace.
       let comment = typed.indices.dropFirst().first { typed[$0] == UInt8(ascii: "#") && typed[$0 - 1] <= 0x20 }
-      if comment != nil {
-        try text.warn(
-          "has a # that starts a comment; to include the # in the value, quote the value", kind: "#", line: line
-        )
-      }
       value = Array(typed[..<(comment ?? typed.endIndex)].trimmed)
       try checkUnquoted(value, &text)
     }
@@ -91,8 +91,18 @@ struct EnvFile {
 
   /// Warns about or rejects a value that a shell or Java would read differently.
   private func checkUnquoted(_ value: [UInt8], _ text: inout KeyFileText) throws(ShellError) {
-    guard value.contains(where: "=\\".utf8.contains) else { return }  // A quick test before the regexes.
+    guard value.contains(where: "=\\';".utf8.contains) else { return }  // A quick test before the regexes.
     let typed = String(decoding: value, as: UTF8.self)
+    let shellSyntax = [
+      ("$'…'", typed.hasPrefix("$'") && typed.hasSuffix("'")),
+      ("a backslash before a space", typed.contains(/\\ /)),
+      ("a final semicolon", isExported && typed.hasSuffix(";")),
+    ]
+    if let (syntax, _) = shellSyntax.first(where: \.1) {
+      throw text.flaw(
+        "has \(syntax) in an unquoted value", cause: "a shell reads this as syntax, but other programs read it as text",
+        remedy: "put the intended value in quotes", line: line)
+    }
     if typed.contains(/\s[A-Za-z_]\w*=/) {
       if isExported {
         throw text.flaw(
@@ -111,7 +121,13 @@ struct EnvFile {
   private mutating func readQuoted(by quote: UInt8, _ text: inout KeyFileText) throws(ShellError) -> [UInt8] {
     let startLine = line
     var value: [UInt8] = []
-    while let byte = rest.first, byte != quote {
+    while let byte = rest.first {
+      if byte == quote {
+        guard rest.starts(with: Self.quoteInQuotes) else { break }
+        value.append(quote)
+        skip(Self.quoteInQuotes.count)
+        continue
+      }
       let isEscape = byte == UInt8(ascii: "\\") && quote == UInt8(ascii: "\"")
       let escaped = isEscape ? rest.dropFirst().first.flatMap { Self.escapes[$0] } : nil
       if let escaped, escaped < 0x20 {
@@ -125,9 +141,10 @@ struct EnvFile {
     guard !rest.isEmpty else { throw text.flaw("has a quote that is never closed", line: startLine) }
     skip(1)
     if let next = restOfLine.trimmed.first, next != UInt8(ascii: "#") {
+      let hasEscapedQuote = quote == UInt8(ascii: "'") && value.last == UInt8(ascii: "\\")
       throw text.flaw(
         "has text after a closing quote", cause: line > startLine ? "the quote was opened on line \(startLine)" : nil,
-        line: line)
+        remedy: hasEscapedQuote ? "a backslash escapes nothing in single quotes, so use double quotes" : nil, line: line)
     }
     return value
   }
@@ -155,6 +172,12 @@ extension EnvFile {
 
   /// True if the name contains no shell metacharacter.
   static func isShellSafe(_ name: Data) -> Bool { name.allSatisfy { isWordByte($0) || "./-".utf8.contains($0) } }
+
+  /// True if the value is written with a backslash on whose meaning shells and dotenv libraries disagree.
+  static func needsShellQuoting(_ value: Data) -> Bool {
+    let text = quoted(Array(value))
+    return zip(text, text.dropFirst()).contains { $0 == UInt8(ascii: "\\") && "\"'\\$`".utf8.contains($1) }
+  }
 
   private static func isWordByte(_ byte: UInt8) -> Bool {
     switch Unicode.Scalar(byte) {

@@ -102,6 +102,13 @@ package struct ExportForm {
         it, but a shell does not
         """)
     }
+    if let kv = keys.first(where: { EnvFile.needsShellQuoting($0.value) }) {
+      note(
+        """
+        the value of \(Quoting.quoted(kv.key)) is quoted for a shell; dotenv libraries may read its backslashes \
+        differently
+        """)
+    }
     if let kv = keys.first(where: { !EnvFile.isVariable($0.key) }) {
       let advice = kv.key.first == DirectoryPath.separator ? "; use --strip to remove the directory from the names" : ""
       note("\(Quoting.quoted(kv.key)) is not a valid variable name, so a shell can't read this file\(advice)")

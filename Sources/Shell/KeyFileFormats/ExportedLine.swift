@@ -25,7 +25,7 @@ struct ExportedLine {
 
   let key: Text
   private let value: Text
-  private var lease: Int64 = 0
+  private(set) var lease: Int64 = 0
 
   /// - Parameter needsRevisions: true to reject a line without revision fields, whose strings might be Base64.
   init?(_ bytes: UnsafeRawBufferPointer, needsRevisions: Bool) {

@@ -17,6 +17,8 @@ package struct KeyFile: KeyPages {
   private let directory: Data
   private var isStarted = false
   private var isMap = false  // True once the file has turned out to be a JSON or YAML map.
+  /// True if the file is a JSON document with all its keys, whose closing bracket shows that it is complete.
+  private var isEnclosed = false
   private var records = KeyRecords()
   /// The keys that have been read, but not returned yet.
   private var pending: ArraySlice<KeyValue> = []
@@ -24,12 +26,12 @@ package struct KeyFile: KeyPages {
   package var isAscending = false
   package private(set) var content = SourceContent.nothing
   package private(set) var isExplicitlyEmpty = false
+  package var leasedWithoutTTL: [KeyValue] = []
   /// True if keys that are missing from the file will be deleted.
   package var isForPruning = false
-  /// True to warn when a relative name is resolved against the current directory, which older scripts don't expect.
-  package var warnsOfRelativeNames = false
 
   package var leaseTTLs: [Int64: Int64] { records.leaseTTLs }
+  package var mayBeTruncated: Bool { text.endsWithoutNewline && !isEnclosed }
 
   /// - Parameters:
   ///   - format: nil to detect the format from the file's name and first lines.
@@ -68,7 +70,7 @@ package struct KeyFile: KeyPages {
     return page.isEmpty ? nil : page
   }
 
-  /// Reads to the end, to find mistakes and to set ``isAscending``.
+  /// Reads to the end, to find mistakes and to set ``isAscending`` and ``leasedWithoutTTL``.
   ///
   /// - Returns: true if the keys came in one batch, which is kept for ``next()``; false if the file must be reread.
   package mutating func check() async throws -> Bool {
@@ -79,16 +81,24 @@ package struct KeyFile: KeyPages {
       ascends = previousKey.lexicographicallyPrecedes(key)
       previousKey.replaceSubrange(previousKey.indices, with: key)
     }
+    var leased: [KeyValue] = []
+    func check(_ keys: [KeyValue]) {
+      for kv in keys {
+        kv.key.withUnsafeBytes(checkOrder)
+        if kv.lease != 0, leaseTTLs[kv.lease] == nil { leased.append(KeyValue(kv.key, Data(), lease: kv.lease)) }
+      }
+    }
     var onlyBatch = try await read()  // Becomes nil as soon as there is a second batch.
-    for kv in onlyBatch ?? [] { kv.key.withUnsafeBytes(checkOrder) }
+    check(onlyBatch ?? [])
     while true {
       try Task.checkCancellation()
-      if !takeExportedLines({ $0.key.withBytes(checkOrder) }) {
+      if !takeExportedLines({ if $0.lease == 0 { $0.key.withBytes(checkOrder) } else { check([$0.pair]) } }) {
         guard let keys = try await read() else { break }
-        for kv in keys { kv.key.withUnsafeBytes(checkOrder) }
+        check(keys)
       }
       onlyBatch = nil
     }
+    leasedWithoutTTL = leased.filter { leaseTTLs[$0.lease] == nil }
     pending = onlyBatch?[...] ?? []
     isAscending = ascends
     return onlyBatch != nil
@@ -101,32 +111,37 @@ package struct KeyFile: KeyPages {
 
   /// Reads the next batch of keys, which may be empty. Returns nil at the end.
   private mutating func read() async throws -> [KeyValue]? {
-    let keys = isStarted ? try await text.nextJSON().map { try records.keys(in: $0, &text) } : try await start()
+    let keys = isStarted ? try await nextRecords() : try await start()
     for kv in keys ?? [] {
       if let warning = Self.warning(ofSizeOf: kv, in: text.name) { try text.warnOnce(warning, kind: warning) }
     }
     return keys
   }
 
+  private mutating func nextRecords() async throws -> [KeyValue]? {
+    guard let record = try await text.nextJSON() else { return nil }
+    isEnclosed = false
+    return try await keys(inRecords: record)
+  }
+
+  /// Reads on until a record has a value, because only that shows whether the others' values are empty or missing.
+  private mutating func keys(inRecords first: Document) async throws -> [KeyValue] {
+    var batch = [first]
+    while !records.isBase64, KeyRecords.omitsValue(batch[batch.count - 1]), batch.count < Self.pageCountMax {
+      batch[batch.count - 1].place = Document.Place(line: text.line, column: 1)
+      guard let next = try await text.nextJSON() else { break }
+      batch.append(next)
+    }
+    return try records.keys(in: batch.count == 1 ? first : .list(batch), &text)
+  }
+
   /// Prefixes relative names with the directory. A name that already begins with it or with a slash is left alone.
-  private mutating func inDirectory(_ keys: [KeyValue]) throws(ShellError) -> [KeyValue] {
+  private func inDirectory(_ keys: [KeyValue]) -> [KeyValue] {
     if directory.isEmpty { return keys }
-    let directory = directory
-    func isRelative(_ kv: KeyValue) -> Bool {
-      kv.key.first != DirectoryPath.separator && !kv.key.starts(with: directory)
+    return keys.map { kv in
+      let isRelative = kv.key.first != DirectoryPath.separator && !kv.key.starts(with: directory)
+      return isRelative ? KeyValue(directory + kv.key, kv.value) : kv
     }
-    if warnsOfRelativeNames, let name = keys.first(where: isRelative)?.key {
-      // Suggest --into only if all names are relative, because it would also move the absolute ones.
-      let advice = keys.allSatisfy(isRelative) ? "; add `--into .` to silence this warning" : ""
-      let newName = Quoting.quoted(directory + name)
-      try text.warnOnce(
-        """
-        \(Quoting.quoted(name)) in \(text.name) is relative to the current directory, so it becomes \
-        \(newName)\(advice)
-        """,
-        kind: "cd")
-    }
-    return keys.map { isRelative($0) ? KeyValue(directory + $0.key, $0.value) : $0 }
   }
 
   /// Reads the first record, or all of a file in another format.
@@ -145,10 +160,6 @@ package struct KeyFile: KeyPages {
     let isJSON = format == .json || format == .ndjson
     let hasNoEntries = keys?.isEmpty == true && (isMap || !isJSON)  // For JSON records, more may still follow.
     if content == .empty || hasNoEntries { isExplicitlyEmpty = true }
-    // JSON needs no check for truncation, because it would fail to parse.
-    if isForPruning, !isJSON, text.endsWithoutNewline {
-      try text.notePossibleMistake("does not end with a newline, so it may be truncated", kind: "newline", line: nil)
-    }
     if !isMap, content == .text, layout != MapLayout() {
       throw text.error(
         "--depth and --spread-lists are for maps of JSON or YAML, and \(text.name) is none",
@@ -172,39 +183,51 @@ package struct KeyFile: KeyPages {
     case .folder:
       throw text.error(
         "\(text.name) is not a folder", plainly: "\(text.name) is not a directory", remedy: "omit --format folder")
-    case .env: return try inDirectory(EnvFile.keys(in: await plainText(), &text))
-    case .properties: return try inDirectory(PropertiesFile.keys(in: await plainText(), &text))
-    case .csv: return try inDirectory(CSVFile.keys(in: await plainText(), &text))
+    case .env: return inDirectory(try EnvFile.keys(in: await plainText(), &text))
+    case .properties: return inDirectory(try PropertiesFile.keys(in: await plainText(orLatin1: true), &text))
+    case .csv: return inDirectory(try CSVFile.keys(in: await plainText(), &text))
     case .yaml: return try keys(inYAML: await text.rest())
     case .ndjson:
       records.isMeantAsText = true
       return []  // Later reads return the records.
-    case .json:
-      guard let first = try await text.nextJSON() else { return nil }
-      if requestedFormat == nil, let format = UnsupportedFileFormat(first) { throw text.error(format) }
-      let holdsRecords = first.members == nil || (requestedFormat == nil && KeyRecords.isRecord(first))
-      if holdsRecords {
-        if first.members?.map(\.name) == ["key", "value"], KeyFileFormat.ending(of: text.name) == "json" {
-          try text.warn(
-            "is read as one key-value pair; to read two keys named 'key' and 'value', pass --format json",
-            kind: "record")
-        }
-        // This is what `etcdctl get -w json` prints if no key matches.
-        isExplicitlyEmpty = first.members?.map(\.name) == ["header"]
-        return try records.keys(in: first, &text)
-      }
-      if try await text.nextJSON() != nil {
-        throw text.flaw(
-          "follows a map of keys", plainly: "has more JSON after the end of the map",
-          cause: "a JSON file must contain either a single map, or records with the fields key and value")
-      }
-      return try keys(inMaps: [first])
+    case .json: return try await firstKeysOfJSON()
     }
   }
 
+  private mutating func firstKeysOfJSON() async throws -> [KeyValue]? {
+    guard let first = try await text.nextJSON() else { return nil }
+    let isDetected = requestedFormat == nil
+    if isDetected, let format = UnsupportedFileFormat(first) { throw text.error(format) }
+    let line = text.line
+    let mapAdvice = "to read two keys with these names, pass --format json"
+    if first.members == nil || (isDetected && KeyRecords.isRecord(first)) {
+      let names = first.members?.map(\.name)
+      isExplicitlyEmpty = names == ["header"]  // This is what `etcdctl get -w json` prints if no key matches.
+      isEnclosed = names == nil || KeyRecords.isResponse(first)
+      let keys = try await keys(inRecords: first)
+      guard names == ["key", "value"], KeyFileFormat.ending(of: text.name) == "json" else { return keys }
+      if let more = try await nextRecords() { return keys + more }
+      try text.warn("is read as one key-value pair; \(mapAdvice)", kind: "record", line: line)
+      return keys
+    }
+    // `export` lays out a map on several lines.
+    if isDetected, KeyRecords.isCapitalizedRecord(first), text.isValueOnOneLine {
+      throw text.flaw(
+        "could be a key-value record or a map of two keys",
+        remedy: "write a record's fields in lower case, as key and value; \(mapAdvice)")
+    }
+    if try await text.nextJSON() != nil {
+      throw text.flaw(
+        "follows a map of keys", plainly: "has more JSON after the end of the map",
+        cause: "a JSON file must contain either a single map, or records with the fields key and value")
+    }
+    isEnclosed = true
+    return try keys(inMaps: [first])
+  }
+
   /// Reads the rest of the file, and reports zero bytes, which a crash can leave in a file that was being written.
-  private mutating func plainText() async throws -> [UInt8] {
-    let bytes = try await text.rest()
+  private mutating func plainText(orLatin1: Bool = false) async throws -> [UInt8] {
+    let bytes = try await text.rest(orLatin1: orLatin1)
     if let zero = bytes.firstIndex(of: 0) {
       try text.reportGap("has a zero byte, so the file may be damaged", line: bytes[..<zero].count { $0 == 0x0a } + 1)
     }
@@ -213,20 +236,29 @@ package struct KeyFile: KeyPages {
 
   private mutating func keys(inMaps maps: [Document]) throws(ShellError) -> [KeyValue] {
     isMap = true
-    return try inDirectory(layout.keys(in: maps, &text))
+    return inDirectory(try layout.keys(in: maps, &text))
   }
 
-  private mutating func keys(inYAML bytes: [UInt8]) throws -> [KeyValue] {
+  private mutating func keys(inYAML source: [UInt8]) throws -> [KeyValue] {
+    let newline = UInt8(ascii: "\n")
+    let lines = source.split(separator: newline, omittingEmptySubsequences: false).map(TextFile.withoutMark)
+    let hasMarks = lines.reduce(lines.count - 1) { $0 + $1.count } < source.count
+    let bytes = hasMarks ? Array(lines.joined(separator: [newline])) : source
     let documents: [Document]
     do {
       documents = try Document.all(inYAML: bytes, valueLimit: text.meter.roomForValues).filter { $0.meaning != .null }
     } catch {
       if error == .tooManyValues { throw text.meter.refusal }
+      // An invisible character in the indentation is the likely cause. libyaml may report it a line late.
+      for index in lines.indices.prefix(error.place?.line ?? 0).suffix(2) {
+        let start = String(decoding: lines[index].trimmed, as: UTF8.self).unicodeScalars.prefix(1)
+        try text.checkEdges(of: Array(String(start).utf8), line: index + 1)
+      }
       throw text.flaw("is not YAML", cause: error.textWithoutContent, line: error.place?.line)
     }
     for document in documents { try text.meter.add(values: document.valueCount) }
     let mistakes = YAMLMistakes(in: bytes)
-    for document in documents { try mistakes.check(document, &text) }
+    for document in documents { try mistakes.check(document, text) }
     if requestedFormat == nil, let format = documents.first.flatMap(UnsupportedFileFormat.init) {
       throw text.error(format)
     }

@@ -1,5 +1,7 @@
 import Documents
+import Essentials
 import EtcdAPI
+import GoText
 import JSONSyntax
 import ShellInput
 import ShellLanguage
@@ -12,6 +14,8 @@ package typealias NoteHandler = (_ message: String) -> Void
 
 /// The lines of a file of keys, and the errors and warnings that point into it.
 package struct KeyFileText {
+  private typealias Line = (number: Int, bytes: [UInt8], endsWithCRLF: Bool)
+
   package let name: String
   private let input: any LineInput
   private let warn: WarningHandler
@@ -19,9 +23,13 @@ package struct KeyFileText {
   package var showPossibleMistake: WarningHandler = { _ in }
   /// If set, a gap (missing or unusable data in the file) is an error with this remedy, instead of a warning.
   private let remedyForGaps: String?
+  /// True to treat a table's column for leases or TTLs as a gap, although a correct file can have one.
+  package var needsLeaseColumns = false
   private var shownKinds: Set<String> = []  // The kinds of warnings and notes shown so far; each appears only once.
-  /// Lines that ``head()`` has read, with their numbers.
-  private var peekedLines: ArraySlice<(number: Int, bytes: [UInt8])> = []
+  /// Lines that ``head()`` has read.
+  private var peekedLines: ArraySlice<Line> = []
+  /// The lines of ``rest(orLatin1:)`` that ended with CRLF although the first did not, counted from 1.
+  private(set) var linesWithOwnCRLF: Set<Int> = []
   /// The line that the last JSON value began in.
   package private(set) var line = 1
   /// Limits the memory for the file's text and parsed values. It is reset for each JSON value.
@@ -37,16 +45,20 @@ package struct KeyFileText {
 
   var endsWithoutNewline: Bool { input.endsWithoutNewline }
 
+  /// True if the last JSON value ended in the line in which it began.
+  var isValueOnOneLine: Bool { input.lineNumber == line }
+
   /// Peeks at the first lines, trimmed; nil if all are blank. For JSON, stops after one line, as a pipe may block.
   package mutating func head() async throws -> [String]? {
     var head: [String] = []
     var contentLineCount = 0
     var meter = InputMeter(name)
-    while contentLineCount < 10, let bytes = try await input.nextLine(prompt: "") {
+    while contentLineCount < 10, let next = try await readLine() {
+      let bytes = TextFile.withoutMark(next.bytes[...])
       try meter.add(text: bytes.count)
       try meter.add(values: 1)
-      peekedLines.append((input.lineNumber, bytes))
-      if peekedLines.count == 1 { try refuseForeignFile(bytes) }
+      peekedLines.append(next)
+      if peekedLines.count == 1 { try refuseForeignFile(next.bytes) }
       head.append(String(decoding: bytes.trimmed.prefix(1000), as: UTF8.self))
       guard let first = bytes.trimmed.first, first != UInt8(ascii: "#") else { continue }
       contentLineCount += 1
@@ -55,25 +67,36 @@ package struct KeyFileText {
     return head.allSatisfy(\.isEmpty) ? nil : head
   }
 
-  private mutating func nextLine() async throws -> (number: Int, bytes: [UInt8])? {
-    var next = peekedLines.popFirst()
-    if next == nil, let bytes = try await input.nextLine(prompt: "") { next = (input.lineNumber, bytes) }
-    if let next, String(validating: next.bytes, as: UTF8.self) == nil {
+  private func readLine() async throws -> Line? {
+    try await input.nextLine(prompt: "").map { (input.lineNumber, $0, input.lineEndedWithCRLF) }
+  }
+
+  private mutating func nextLine(needsUTF8: Bool = true) async throws -> Line? {
+    let next = peekedLines.isEmpty ? try await readLine() : peekedLines.popFirst()
+    if needsUTF8, let next, String(validating: next.bytes, as: UTF8.self) == nil {
       throw flaw("is not in UTF-8", remedy: "save the file as UTF-8", line: next.number)
     }
     return next
   }
 
   /// All lines that are left, each with a line feed.
-  package mutating func rest() async throws -> [UInt8] {
+  ///
+  /// - Parameter orLatin1: true to read the text as ISO 8859-1 unless all of it is UTF-8.
+  package mutating func rest(orLatin1: Bool = false) async throws -> [UInt8] {
     var text: [UInt8] = []
-    while let next = try await nextLine() {
+    var lineCount = 0
+    var isWindowsFile = false
+    while let next = try await nextLine(needsUTF8: !orLatin1) {
       try meter.add(text: next.bytes.count + 1)
       try meter.add(values: 1)  // A line counts as a value, because the parsers keep an entry for each.
+      lineCount += 1
+      if lineCount == 1 { isWindowsFile = next.endsWithCRLF }
+      if next.endsWithCRLF, !isWindowsFile { linesWithOwnCRLF.insert(lineCount) }
       text += next.bytes
       text.append(UInt8(ascii: "\n"))
     }
-    return text
+    guard orLatin1, String(validating: text, as: UTF8.self) == nil else { return text }
+    return Array(String(bytes: text, encoding: .isoLatin1)!.utf8)  // Every byte is a character in this encoding.
   }
 
   /// Passes buffered lines to `take` while they have exactly the form that `export` writes. Returns false if none has.
@@ -95,8 +118,9 @@ package struct KeyFileText {
   mutating func nextJSON() async throws -> Document? {
     var text: [UInt8] = []
     var nesting = JSONNesting()
-    while let next = try await nextLine() {
+    while var next = try await nextLine() {
       if text.isEmpty {
+        next.bytes = Array(TextFile.withoutMark(next.bytes[...]))
         guard let first = next.bytes.trimmed.first else { continue }
         line = next.number
         meter = InputMeter(name)
@@ -170,6 +194,18 @@ package struct KeyFileText {
     return error("\(place) \(problem)", plainly: plainText.map { "\(place) \($0)" }, cause: cause, remedy: remedy)
   }
 
+  /// Throws if an unquoted name begins or ends with a character that nobody would see in the key.
+  func checkEdges(
+    of name: some BidirectionalCollection<UInt8>, line: Int?, remedy: String = "put the name in quotes"
+  ) throws(ShellError) {
+    guard let scalar = TextFile.invisibleEdge(of: name) else { return }
+    let code = "U+" + scalar.value.hexadecimal(digits: 4, uppercase: true)
+    let description = scalar.properties.name.map { " (\($0.lowercased()))" } ?? ""
+    throw flaw(
+      "has the invisible character \(code)\(description) at the edge of a name",
+      remedy: "remove it, or type a plain space in its place; if it belongs to the key, \(remedy)", line: line)
+  }
+
   /// Warns about a line, once for each `kind`. `problem` completes the sentence "line N of FILE …".
   package mutating func warn(_ problem: String, kind: String, line: Int? = nil) throws(ShellError) {
     try warnOnce("line \(line ?? self.line) of \(name) \(problem)", kind: kind)
@@ -192,8 +228,7 @@ package struct KeyFileText {
     if shownKinds.insert(kind).inserted { try warn(message.escapingControls) }
   }
 
-  /// Warns that something is missing from the file, or can't be imported. Throws instead if `remedyForGaps` is set,
-  /// as it is for strict mode and `--prune`, which need a complete source.
+  /// Throws because something is missing from the file, or can't be imported. Only warns if `remedyForGaps` is nil.
   mutating func reportGap(_ problem: String, plainly plainText: String? = nil, line: Int?) throws(ShellError) {
     if let remedyForGaps { throw flaw(problem, plainly: plainText, remedy: remedyForGaps, line: line) }
     try warn(plainText ?? problem, kind: problem, line: line)

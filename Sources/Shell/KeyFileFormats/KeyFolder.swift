@@ -1,4 +1,5 @@
 import DiskIO
+import Documents
 import Essentials
 import EtcdAPI
 import Keyspace
@@ -147,8 +148,10 @@ package struct KeyFolder {
         let value = try value(in: name)
         let kv = KeyValue(Data(prefix + name.utf8), Data(value))
         try meter.addItem(bytes: value.count)
-        if value.split(separator: Self.newline).contains(where: { $0.starts(with: Self.conflictMarker) }) {
-          try warn("\(Quoting.quoted(name.utf8)) in \(path) contains git conflict markers")
+        if Self.hasConflictMarker(value) {
+          throw refusal(
+            name, "contains a Git conflict marker",
+            remedy: "resolve the merge conflict; to store such a text on purpose, use `put KEY < FILE`")
         }
         if Self.hasBOMOrCRLF(value) { withBOMOrCRLF.add(kv.key) }
         if value.last == Self.newline, Self.isOneLine(value) { withBlankLastLine.add(kv.key) }
@@ -175,10 +178,12 @@ package struct KeyFolder {
     }
   }
 
+  private static func hasConflictMarker(_ value: [UInt8]) -> Bool {
+    value.split(separator: newline).contains { $0.starts(with: conflictMarker) }
+  }
+
   private static func hasBOMOrCRLF(_ value: [UInt8]) -> Bool {
-    let hasBOM =
-      value.starts(with: [0xef, 0xbb, 0xbf]) || value.starts(with: [0xff, 0xfe]) || value.starts(with: [0xfe, 0xff])
-    if hasBOM { return true }
+    if TextFile.isUTF16(value) || TextFile.withoutMark(value[...]).count < value.count { return true }
     guard let lineEnd = value.firstIndex(of: UInt8(ascii: "\n")) else { return false }
     return value[..<lineEnd].last == UInt8(ascii: "\r") && !value.contains(0)  // A zero byte means binary data.
   }
@@ -221,10 +226,17 @@ package struct KeyFolder {
     package var sample: ChangeSet.Sample { others.reduce(into: ChangeSet.Sample()) { $0.add(Data($1.utf8)) } }
   }
 
-  /// Throws unless each key can be a file.
-  package static func checkNames(of keys: [KeyValue]) throws(ShellError) {
+  /// Throws unless each key can be a file that `import` accepts.
+  package static func check(_ keys: [KeyValue]) throws(ShellError) {
     let names = Set(keys.map { Array($0.key) })
-    for kv in keys { try checkName(Array(kv.key), among: names) }
+    for kv in keys {
+      try checkName(Array(kv.key), among: names)
+      guard hasConflictMarker(Array(kv.value)) else { continue }
+      throw ShellError(
+        "the value of \(Quoting.quoted(kv.key)) contains a Git conflict marker",
+        cause: "`import` would reject its file as an unfinished merge",
+        remedy: "correct the value, or export with --format yaml")
+    }
   }
 
   /// Finds the existing files whose names begin with `prefix`, and divides them by whether they belong to a key.
@@ -237,7 +249,7 @@ package struct KeyFolder {
       matching: present.filter { names.contains(Array($0.utf8)) })
   }
 
-  /// Makes the folder's files match the keys, and skips unchanged files. Call ``checkNames(of:)`` first.
+  /// Makes the folder's files match the keys, and skips unchanged files. Call ``check(_:)`` first.
   package func write(_ keys: [KeyValue], over files: Files) throws {
     do {
       let rights = commonRights(of: files.matching)

@@ -25,6 +25,10 @@ package protocol KeyPages {
   var missingSubmodules: [Data] { get }
   /// True for a valid file without entries, such as `{}` or only comments, but false for a blank file.
   var isExplicitlyEmpty: Bool { get }
+  /// True if the last line has no newline, and nothing else shows that the text is complete. Known at the end.
+  var mayBeTruncated: Bool { get }
+  /// The keys with a lease whose time to live the source lacks, if they are known before the first page is read.
+  var leasedWithoutTTL: [KeyValue] { get }
 
   /// Returns the next keys; nil at the end.
   mutating func next() async throws -> [KeyValue]?
@@ -35,6 +39,8 @@ extension KeyPages {
   package var skipped: [Data] { [] }
   package var missingSubmodules: [Data] { [] }
   package var isExplicitlyEmpty: Bool { false }
+  package var mayBeTruncated: Bool { false }
+  package var leasedWithoutTTL: [KeyValue] { [] }
 }
 
 /// Sorted keys in memory. If a key occurs twice, the last value wins.

@@ -17,6 +17,12 @@ struct KeyRecords {
   private(set) var isBase64 = false
   /// True if the user or an earlier record has shown that a record which looks like Base64 is text.
   var isMeantAsText = false
+  private var hasReadKey = false
+
+  private static let remedyForDecodedDump = """
+    import etcdctl's unmodified output; if you have decoded it, keep only the fields key and value, as \
+    `jq '.kvs[] | {key, value}'` does
+    """
 
   static let fields = Set(
     [
@@ -33,8 +39,18 @@ struct KeyRecords {
     return hasRecordField && object.members?.allSatisfy { fields.contains($0.key) } == true
   }
 
+  /// True for a map that would be a record if its names were in lower case.
+  static func isCapitalizedRecord(_ object: Document) -> Bool {
+    object.members?.count == 2 && object.members?.map { $0.name.lowercased() }.sorted() == ["key", "value"]
+  }
+
+  /// True for a key as etcdctl prints it if its value is empty, or was not requested.
+  static func omitsValue(_ record: Document) -> Bool {
+    record["value"] == nil && record["value_base64"] == nil && record["create_revision"] != nil
+  }
+
   /// True for an etcd response. A header is enough, because etcdctl omits an empty `kvs`.
-  private static func isResponse(_ object: Document) -> Bool {
+  static func isResponse(_ object: Document) -> Bool {
     object["kvs"]?.items != nil || object["header"]?["revision"] != nil || object["header"]?["cluster_id"] != nil
       || hasPrevious(object)
   }
@@ -144,7 +160,8 @@ struct KeyRecords {
       guard let bytes = value.base64 else {
         throw file.flaw(
           "has a \(name)\(encoded == nil ? "" : "_base64") that is not Base64",
-          plainly: "has invalid Base64 in the field \(name)\(encoded == nil ? "" : "_base64")", line: line)
+          plainly: "has invalid Base64 in the field \(name)\(encoded == nil ? "" : "_base64")",
+          remedy: encoded == nil && !isConsul ? Self.remedyForDecodedDump : nil, line: line)
       }
       return bytes
     }
@@ -156,6 +173,13 @@ struct KeyRecords {
       leaseTTLs[lease] = ttl
       return nil
     }
+    // Only the first key is tested. etcdctl sorts the keys, so the binary ones whose Base64 begins with / come last.
+    if !hasReadKey, isBase64, record["key"]?.isPath == true, !key.isPrintable {
+      throw text.flaw(
+        "has etcdctl's fields, but its key is a path instead of Base64",
+        remedy: "\(Self.remedyForDecodedDump); if the key is binary, rename its field to key_base64", line: line)
+    }
+    hasReadKey = true
     if ttl != nil {
       throw text.flaw(
         "gives \(Quoting.shown(Array(key))) a ttl", plainly: "sets a ttl field on the key \(Quoting.shown(Array(key)))",
@@ -186,6 +210,7 @@ struct KeyRecords {
 extension Document {
   fileprivate func index(of name: String) -> Int? { members?.firstIndex { $0.key.elementsEqual(name.utf8) } }
   fileprivate var base64: Data? { bytes.flatMap { Data(base64Encoded: Data($0)) } }
+  fileprivate var isPath: Bool { string?.wholeMatch(of: /(\/[A-Za-z0-9]+)+\/?|[a-z0-9]+(\/[a-z0-9]+)+/) != nil }
   fileprivate var isJSONNull: Bool { if case .plain("null") = content { true } else { false } }
 }
 

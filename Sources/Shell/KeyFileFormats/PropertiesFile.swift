@@ -1,3 +1,4 @@
+import Documents
 import Essentials
 import EtcdAPI
 import ShellLanguage
@@ -18,7 +19,7 @@ enum PropertiesFile {
   static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
     var list = KeyList()
     var lines = bytes.split(omittingEmptySubsequences: false) { $0 == 0x0a || $0 == 0x0d }[...]  // At LF or CR.
-    while var part = lines.popFirst()?.drop(while: isBlank) {
+    while var part = lines.popFirst().map(TextFile.withoutMark)?.drop(while: isBlank) {
       // `popFirst` has advanced `startIndex`, which is now the one-based number of this line.
       let lineNumber = lines.startIndex
       guard let first = part.first, !"#!".utf8.contains(first) else { continue }
@@ -39,6 +40,7 @@ enum PropertiesFile {
       while keyEnd < line.count, !isBlank(line[keyEnd]), !isSeparator(line[keyEnd]) {
         keyEnd += line[keyEnd] == backslash ? 2 : 1
       }
+      try text.checkEdges(of: line[..<keyEnd], line: lineNumber, remedy: #"write it as a \u escape"#)
       var value = line[keyEnd...].drop(while: isBlank)
       if let next = value.first, isSeparator(next) {
         value = value.dropFirst().drop(while: isBlank)
@@ -81,8 +83,8 @@ enum PropertiesFile {
       }
       let escaped = UInt8(exactly: next).flatMap { escapes[$0] }
       if escaped == nil, Unicode.Scalar(next)?.properties.isAlphabetic == true {
-        try text.warn(
-          "has a backslash that will be dropped; write two backslashes to keep it", kind: "\\", line: line)
+        throw text.flaw(
+          "has a backslash that Java drops", remedy: "write two backslashes to keep it, or else remove it", line: line)
       }
       if escaped != nil {
         try text.notePossibleMistake(

@@ -6,6 +6,8 @@ import ShellLanguage
 ///     color: #ff0000        a comment
 ///     pw: &Passw0rd         an anchor
 ///     {?name: 1}            the mark of a key
+///
+/// It also finds names with invisible characters, such as no-break spaces that were meant as indentation.
 struct YAMLMistakes {
   /// The lines that contain `#`, `&` or `?`, by line number. They are stored as scalars, since columns count scalars.
   private var lines: [Int: [Unicode.Scalar]] = [:]
@@ -34,33 +36,30 @@ struct YAMLMistakes {
     lines[place.line]?.prefix(place.column - 1).last
   }
 
-  func check(_ document: Document, _ text: inout KeyFileText) throws(ShellError) {
-    if lines.isEmpty { return }
+  func check(_ document: Document, _ text: KeyFileText) throws(ShellError) {
     for member in document.members ?? [] {
+      if member.hasPlainKey { try text.checkEdges(of: member.key, line: member.place?.line) }
       if let place = member.place, scalar(before: place) == "?" {
         throw text.flaw("has a name that begins with ?", remedy: "put the name in quotes", line: place.line)
       }
-      try check(member.value, &text)
+      try check(member.value, text)
     }
-    for item in document.items ?? [] { try check(item, &text) }
-    guard let value = document.bytes, let place = document.place, let line = lines[place.line] else { return }
+    for item in document.items ?? [] { try check(item, text) }
+    guard let place = document.place, let line = lines[place.line], let value = document.bytes else { return }
     let typed = line.dropFirst(place.column - 1).drop { $0 == " " }  // From the value to the end of the line.
     if value.isEmpty, typed.first == "#", let next = typed.dropFirst().first, !next.properties.isWhitespace {
-      try text.warn(
-        "has a value that begins with #, which YAML treats as a comment; put the value in quotes to keep it", kind: "#",
-        line: place.line)
+      throw text.flaw(
+        "has a value that begins with #", cause: "YAML treats it as a comment, so the value would be empty",
+        remedy: "put the value in quotes, or a space after the # of a comment", line: place.line)
     }
     guard typed.first == "&" else { return }
     let anchor = typed.dropFirst().prefix(while: Self.isInAnchor)
-    if let next = typed[anchor.endIndex...].first, !next.properties.isWhitespace, !",]}".unicodeScalars.contains(next) {
+    let endsWord = typed[anchor.endIndex...].first.map { $0.properties.isWhitespace || ",]}".unicodeScalars.contains($0) }
+    let hasAlias = aliases.contains(ArraySlice(anchor.map { UInt8($0.value) }))
+    if endsWord == false || !hasAlias {
       throw text.flaw(
         "has a value that begins with &", cause: "YAML treats the start of the value as an anchor",
-        remedy: "put the value in quotes", line: place.line)
-    }
-    if !aliases.contains(ArraySlice(anchor.map { UInt8($0.value) })) {  // No alias refers to the anchor.
-      try text.warn(
-        "has a value that begins with &, which YAML treats as an anchor; put the value in quotes to keep it", kind: "&",
-        line: place.line)
+        remedy: "put the value in quotes, or remove an unused anchor", line: place.line)
     }
   }
 }

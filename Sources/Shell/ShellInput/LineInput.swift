@@ -16,6 +16,8 @@ package protocol LineInput: Sendable {
   var lineNumber: Int { get }
   /// True once the last line has been read, if no newline followed it.
   var endsWithoutNewline: Bool { get }
+  /// True if the last line from ``nextLine(prompt:)`` ended with CRLF.
+  var lineEndedWithCRLF: Bool { get }
   /// Reads a line without echoing it or saving it in the history; nil if no person is there.
   func nextSecret(prompt: String) async throws -> String?
   /// Returns the rest of the input, for a value from standard input. Nil if standard input is the script itself, or a
@@ -35,6 +37,8 @@ extension LineInput {
   package func takeBufferedLines(_ take: (UnsafeRawBufferPointer) -> Bool) {}
 
   package var endsWithoutNewline: Bool { false }
+
+  package var lineEndedWithCRLF: Bool { false }
 
   package var isTyped: Bool { false }
 

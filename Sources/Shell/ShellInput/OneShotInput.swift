@@ -33,6 +33,8 @@ package final class OneShotInput: LineInput {
 
   package var endsWithoutNewline: Bool { reader.endsWithoutNewline }
 
+  package var lineEndedWithCRLF: Bool { reader.lineEndedWithCRLF }
+
   package var lineNumber: Int { reader.lineNumber }
 
   package func nextSecret(prompt: String) async throws -> String? { try Secret.read(prompt) }

@@ -16,6 +16,7 @@ package final class ScriptReader: LineInput {
     var decoder: TextFileReader?
     var lineNumber = 0
     var endsWithoutNewline = false
+    var lineEndedWithCRLF = false
     var looksLikeShellScript = false
   }
 
@@ -170,6 +171,8 @@ package final class ScriptReader: LineInput {
 
   package var endsWithoutNewline: Bool { state.withLock { $0.endsWithoutNewline } }
 
+  package var lineEndedWithCRLF: Bool { state.withLock { $0.lineEndedWithCRLF } }
+
   package var nextLineNumber: Int { state.withLock { $0.tokenizer.line } }
 
   /// The number of the first line of a file or pipe that is not valid UTF-8; nil if no such line has been read.
@@ -243,7 +246,8 @@ package final class ScriptReader: LineInput {
           state.position = end + 1
           state.tokenizer.countRawLine()
           var line = rest[..<end]
-          if line.last == UInt8(ascii: "\r") { line.removeLast() }
+          state.lineEndedWithCRLF = line.last == UInt8(ascii: "\r")
+          if state.lineEndedWithCRLF { line.removeLast() }
           return (Array(line), false)
         }
         state.searchedEnd = state.input.count

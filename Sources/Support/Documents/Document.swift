@@ -19,6 +19,8 @@ package struct Document: Sendable {
     package var key: [UInt8]
     package var value: Document
     package var place: Place?
+    /// True if the key had no quotes. Only the YAML reader sets it.
+    package var hasPlainKey = false
 
     package init(_ key: some Sequence<UInt8>, _ value: Document, at place: Place? = nil) {
       self.init(Array(key), value, at: place)

@@ -161,7 +161,9 @@ private struct YAMLReader {
         throw Flaw("a key must be a text; a value that begins with { or [ needs quotes", at: name.place)
       }
       guard case .plain("<<") = name.content else {
-        members.append(Document.Member(key, value, at: name.place))
+        var member = Document.Member(key, value, at: name.place)
+        if case .plain = name.content { member.hasPlainKey = true }
+        members.append(member)
         continue
       }
       for source in value.items ?? [value] {

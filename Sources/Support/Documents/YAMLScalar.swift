@@ -29,6 +29,12 @@ struct YAMLScalar {
     if style != .binary, looksLikeOtherType { style = .doubleQuoted }
   }
 
+  /// Creates the key of a map. An invisible character at its edge gets quotes, which show that it is intended.
+  init(key: UnsafeBufferPointer<UInt8>) {
+    self.init(text: key)
+    if style != .binary, TextFile.invisibleEdge(of: key) != nil { style = .doubleQuoted }
+  }
+
   private mutating func chooseStyle(isText: Bool) {
     if hasIndicatorAtEdge { style = .singleQuoted }
     // Fast path if all bytes are in 0x21..<0x7f. Unlike `allSatisfy`, this form can be vectorised by the compiler.

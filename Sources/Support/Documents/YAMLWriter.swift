@@ -55,7 +55,7 @@ private struct YAMLWriter: ~Copyable {
       if sortsMembers { order.sort { members[$0].key.lexicographicallyPrecedes(members[$1].key) } }
       for (position, index) in order.enumerated() {
         startEntry(position, after: prefix, indent: indent)
-        let prefix = members[index].key.withUnsafeBufferPointer { write(key: YAMLScalar(text: $0), indent: indent) }
+        let prefix = members[index].key.withUnsafeBufferPointer { write(key: YAMLScalar(key: $0), indent: indent) }
         write(members[index].value, after: prefix, indent: indent)
       }
     }

@@ -48,14 +48,14 @@ final class LibYAMLWriter {
     case .map(let members):
       emit { yaml_mapping_start_event_initialize($0, nil, nil, 1, YAML_BLOCK_MAPPING_STYLE) }
       for member in members {
-        write(text: member.key)
+        write(text: member.key, isKey: true)
         write(member.value)
       }
       emit(yaml_mapping_end_event_initialize)
     }
   }
 
-  private func write(text bytes: [UInt8]) {
+  private func write(text bytes: [UInt8], isKey: Bool = false) {
     guard let text = String(validating: bytes, as: UTF8.self) else {
       return scalar(Array(Data(bytes).base64EncodedString().utf8), YAML_PLAIN_SCALAR_STYLE, tag: "binary")
     }
@@ -64,6 +64,8 @@ final class LibYAMLWriter {
       text.unicodeScalars.contains { $0 == "\u{85}" || $0 == "\u{2028}" || $0 == "\u{2029}" }
       || bytes.first == 0x09 || bytes.first == 0x0a || bytes.suffix(2) == [0x0a, 0x0a]
     if needsEscapes || Self.looksLikeOtherType(text) { return scalar(bytes, YAML_DOUBLE_QUOTED_SCALAR_STYLE) }
+    let hasInvisibleEdge = text.unicodeScalars.first == "\u{a0}" || text.unicodeScalars.last == "\u{a0}"
+    if isKey, hasInvisibleEdge { return scalar(bytes, YAML_DOUBLE_QUOTED_SCALAR_STYLE) }
     scalar(bytes, bytes.contains(0x0a) ? YAML_LITERAL_SCALAR_STYLE : YAML_PLAIN_SCALAR_STYLE)
   }
 

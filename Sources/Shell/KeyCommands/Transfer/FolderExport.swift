@@ -28,7 +28,7 @@ struct FolderExport {
 
   /// Writes one file per key. With `--prune`, also deletes the files under `prefix` that correspond to no key.
   func run(_ keys: [KeyValue], within prefix: Data) async throws {
-    try KeyFolder.checkNames(of: keys)
+    try KeyFolder.check(keys)
     if invocation[DryRun.flag] { return try preview(keys, within: prefix) }
     try PosixDisk().createDirectory(folder.path)
     let lock = try await FolderLock(folder.path) {

@@ -110,7 +110,6 @@ extension Invocation {
     }
     var file = KeyFile(text, as: self[KeyFileFlags.format], layout: try mapLayout, in: baseDirectoryForNames)
     file.isForPruning = self[KeyFileFlags.prunes]
-    file.warnsOfRelativeNames = !session.isTypedAtPrompt && !isGiven(KeyFileFlags.strip)
     return file
   }
 
@@ -121,6 +120,7 @@ extension Invocation {
     if try await firstPass.check() { return firstPass }  // The check has kept the keys, so no second pass is needed.
     var secondPass = try keyFile(try ScriptReader.file(file.path), named: file.path, isSilent: true)
     secondPass.isAscending = firstPass.isAscending
+    secondPass.leasedWithoutTTL = firstPass.leasedWithoutTTL
     return secondPass
   }
 }
