@@ -11,8 +11,8 @@ package struct ExportedPages {
   private let form: ExportForm
   private let warn: WarningHandler
   private let note: NoteHandler
-  /// The warning to show if no keys are found, as the prefix may be mistyped. Nil if an empty export is allowed.
-  private let noKeysWarning: String?
+  /// The error if no keys are found, as the prefix may be mistyped. Nil if an empty export is allowed.
+  private let noKeysError: ShellError?
   private var pages: FilteredScan
   /// The leases that have been looked up already.
   private var leaseExists: [Int64: Bool] = [:]
@@ -33,8 +33,9 @@ package struct ExportedPages {
     self.form = form
     self.warn = warn
     self.note = note
-    let warning = filter.isEmpty ? "no key begins with \(Quoting.quoted(prefix))" : "no keys are selected"
-    noKeysWarning = expectsKeys ? warning : nil
+    let problem = filter.isEmpty ? "no key begins with \(Quoting.quoted(prefix))" : "no keys are selected"
+    let remedy = "check the prefix, or add --allow-empty to accept an export without keys"
+    noKeysError = expectsKeys ? ShellError("\(problem), so nothing was exported", remedy: remedy) : nil
     pages = FilteredScan(KeyRange(prefix: prefix), filter, on: etcd, at: revision)
   }
 
@@ -71,11 +72,13 @@ package struct ExportedPages {
   private mutating func nextKeys() async throws -> [KeyValue]? {
     guard let page = try await pages.next(valueBytes: KeyScan.printedBytes) else {
       isAtEnd = true
-      if pages.count == 0, let noKeysWarning { try warn(noKeysWarning) }
+      if pages.count == 0, let noKeysError { throw noKeysError }
       if keysWithEndedLease.count > 0 {
         note(
-          "the leases of these keys have ended, so after an import they would never expire: \(keysWithEndedLease.listed)"
-        )
+          """
+          the leases of these keys have ended, so `import` will need --allow-incomplete to skip them: \
+          \(keysWithEndedLease.listed)
+          """)
       }
       return nil
     }
@@ -91,23 +94,25 @@ package struct ExportedPages {
     return try form.renamed(page)
   }
 
-  /// Writes the lines as they are read. If `marksTruncation` is true, a failure adds an unparsable line, so that a
-  /// partial export cannot look complete.
-  package mutating func stream(
-    marksTruncation: Bool, to write: (_ lines: [UInt8], _ countSoFar: Int) async throws -> Void
-  ) async throws {
-    var hasWritten = false
-    do {
-      while let page = try await next() {
-        try await write(page.lines, pages.count)
-        hasWritten = true
+  /// Writes the lines as they are read.
+  ///
+  /// - Parameter marksTruncation: true to end every write but the last with the first byte of the next page. If the
+  ///   export then fails or is killed, its output ends within a line, and cannot look complete.
+  package mutating func stream(marksTruncation: Bool, to write: ([UInt8]) async throws -> Void) async throws {
+    var held: [UInt8] = []
+    while var lines = try await next()?.lines {
+      guard marksTruncation else {
+        try await write(lines)
+        continue
       }
-    } catch {
-      if marksTruncation, hasWritten {
-        try? await write(Array("{\"error\":\"the export was cut short\"\n".utf8), pages.count)
+      if lines.isEmpty { continue }
+      if !held.isEmpty {
+        held.append(lines.removeFirst())
+        try await write(held)
       }
-      throw error
+      held = lines
     }
+    try await write(held)
   }
 
   private mutating func closingText() throws(ShellError) -> [UInt8] {

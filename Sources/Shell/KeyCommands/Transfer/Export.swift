@@ -20,7 +20,7 @@ extension Command {
   fileprivate static let prunes = Flag.bool(
     "prune", "with --format folder, delete the files of keys that no longer exist under the prefix")
   private static let allowsEmpty = Flag.bool(
-    "allow-empty", "allow an empty export to overwrite a file, and allow --prune to delete every existing file")
+    "allow-empty", "accept an export without keys, and allow --prune to delete every existing file")
 
   package static let export = Command(
     "export", group: .keys, summary: "Exports all keys with a prefix to a file",
@@ -53,10 +53,9 @@ extension Command {
       inside JSON. If the format cannot represent a key, the export fails.
 
       A file is replaced only when the export is complete, and keeps its owner and permissions. A new file is readable
-      only by its owner. If the destination is a pipe or a device, etch writes each key as soon as it is read.
+      only by its owner. If the destination is a pipe or a device, etch writes the keys as it reads them.
 
-      An empty export needs --allow-empty to overwrite a file. A script or single command may instead keep the earlier
-      export as FILE.before-empty, and empty the file. See `help files`.
+      If no key is selected, the export fails unless you add --allow-empty. See `help files`.
       """,
     examples: ["put /app/port 8080", "export /app/ backup.ndjson", "export ''", "export /app/ --format yaml"],
     effects: [.readsKeys, .backsUp, .writesFiles],
@@ -65,7 +64,7 @@ extension Command {
     }, options: ExportOptions.self
   ) { options, invocation in
     do {
-      // Catch signals, so that an interruption can't leave a partial export that looks complete.
+      // Catch signals, so that an interruption leaves no temporary file.
       try await invocation.cancellingOnSignal { try await runExport(options, invocation) }
     } catch let error as DiskError {
       throw ShellError(error)
@@ -77,34 +76,30 @@ extension Command {
     if invocation[prunes], !invocation.filter.isEmpty { throw ExportOptions.partialPruneError }
     let form = options.form
     Heap.keepFreedBuffers()  // Lets each page reuse the memory of the previous one.
-    var pages = ExportedPages(
-      of: invocation.prefix(at: 0), invocation.filter, on: invocation.etcd, at: invocation.viewpoint.revision,
-      as: form, expectsKeys: !invocation[allowsEmpty], warn: invocation.warn, note: invocation.note)
     let name = invocation.words.count > 1 ? invocation.words[1].text : "-"
+    noteMisleadingExtension(of: name, invocation)
+    let prefix = invocation.prefix(at: 0)
+    let revision = try await invocation.checkExclusions(in: KeyRange(prefix: prefix), at: invocation.viewpoint.revision)
+    var pages = ExportedPages(
+      of: prefix, invocation.filter, on: invocation.etcd, at: revision, as: form,
+      expectsKeys: !invocation[allowsEmpty], warn: invocation.warn, note: invocation.note)
     // Stream to /dev/stdout instead of replacing the file behind it, which other processes may also be writing to.
     let isStandardOutput = name == "-" || name == "/dev/stdout"
     let isDryRun = invocation[DryRun.flag]
-    try warnOfMisleadingExtension(of: name, invocation)
     var count = 0
     if form.format == .folder {
       let export = try FolderExport(invocation, limit: options.limit)
       let keys = try await pages.allKeys()
-      try await export.run(keys, within: invocation.prefix(at: 0).dropFirst(form.renaming.strip.count))
+      try await export.run(keys, within: prefix.dropFirst(form.renaming.strip.count))
       count = keys.count
     } else if isStandardOutput, isDryRun {
       while let page = try await pages.next() { count += page.count }
     } else if isStandardOutput {
       pages.willExport = { invocation.willPrint($0) }  // Tracks the secrets in redirected output.
-      var replacedFile = invocation.console.replacedFile  // The target of `> FILE`, if any.
-      return try await pages.stream(marksTruncation: !invocation.personReadsResults) { lines, countSoFar in
-        if countSoFar == 0, let path = replacedFile.take() {
-          try await EmptyExport(invocation: invocation, path: path).protectFile()
-        }
-        invocation.console.write(lines)
-      }
+      return try await pages.stream(marksTruncation: !invocation.personReadsResults) { invocation.console.write($0) }
     } else if !isDryRun, let device = try await OutputDevice(name) {
       defer { device.close() }
-      return try await pages.stream(marksTruncation: true) { lines, _ in try await device.write(lines) }
+      return try await pages.stream(marksTruncation: true, to: device.write)
     } else {
       count = try await write(&pages, toFile: invocation.words[1], invocation)
     }
@@ -134,9 +129,6 @@ extension Command {
       try file?.append(page.lines)
       count += page.count
     }
-    if count == 0 {
-      try await EmptyExport(invocation: invocation, path: PosixDisk.resolvingSymlinks(path)).protectFile()
-    }
     if let file {
       try file.commit()
     } else {
@@ -146,16 +138,12 @@ extension Command {
     return count
   }
 
-  private static func warnOfMisleadingExtension(of name: String, _ invocation: Invocation) throws(ShellError) {
-    if invocation.isGiven(format) { return }
-    // This is only a note, because `import` reads such a file correctly despite its extension.
-    if ["json", "csv"].contains(KeyFileFormat.ending(of: name)) {
-      invocation.note("the file is written as lines of JSON; use --format json to write a single JSON document")
+  /// This is only a note, because `import` reads such a file correctly despite its extension.
+  private static func noteMisleadingExtension(of name: String, _ invocation: Invocation) {
+    guard !invocation.isGiven(format), ["json", "csv", "properties"].contains(KeyFileFormat.ending(of: name)) else {
+      return
     }
-    guard let impliedFormat = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: name)]
-    else { return }
-    let description = impliedFormat == "env" ? "NAME=VALUE" : "YAML"
-    try invocation.warn("the file is written as lines of JSON; use --format \(impliedFormat) to write \(description)")
+    invocation.note("the file is written as lines of JSON; use --format json to write a single JSON document")
   }
 }
 
@@ -181,6 +169,13 @@ private struct ExportOptions: CommandOptions {
     if chosen == .folder, arguments.words.count < 2 || ["", "-"].contains(arguments.words[1].text) {
       throw ShellError.badArguments(
         "--format folder needs the path of a local directory", at: arguments.word(of: Command.format))
+    }
+    if !arguments.isGiven(Command.format), let file = arguments.words.dropFirst().first,
+      let implied = ["yaml": "yaml", "yml": "yaml", "env": "env"][KeyFileFormat.ending(of: file.text)]
+    {
+      throw ShellError.badArguments(
+        "\(file.shown) would be written as lines of JSON, despite its name",
+        remedy: "add --format \(implied), or --format ndjson for the default format", at: file)
     }
     limit = try DeletionLimit(arguments)
     if arguments[Command.prunes], arguments.isGiven(Scope.exclusions) { throw Self.partialPruneError }

@@ -112,8 +112,7 @@ struct Importer {
     ChangeSet(isRepeatable: false) { take in
       var meter = InputMeter(sourceName)
       try await changes.walk { step in
-        try meter.add(values: 1)
-        for change in step.changes { try meter.add(change) }
+        try meter.add(step)
         try await take(step)
       }
     }
@@ -341,12 +340,6 @@ struct Importer {
     throw ShellError(
       message, cause: prunes ? "--prune would delete every key in the target" : nil,
       remedy: "add \(overrideFlag) to accept a source without keys", status: ExitStatus.invalidInput)
-  }
-}
-
-extension InputMeter {
-  fileprivate mutating func add(_ change: KeyChange) throws(ShellError) {
-    try add(key: change.key.count, value: (change.old?.value.count ?? 0) + (change.new?.value.count ?? 0))
   }
 }
 

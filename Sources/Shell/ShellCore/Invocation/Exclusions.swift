@@ -1,6 +1,7 @@
 import Essentials
 import Keyspace
 import ShellFlags
+import ShellInput
 import ShellLanguage
 import Synchronization
 
@@ -62,47 +63,86 @@ final class Exclusions: Sendable {
   }
 }
 
+/// Finds the keys that resemble an exclusion which has matched no key so far.
+private struct NearMatches {
+  let exclusions: Exclusions
+  /// True for an import, where similar names are often intended, such as `leader` and `leader_election`. Only a very
+  /// close match is then a mistake.
+  var expectsNewNames = false
+  private(set) var byPattern: [[UInt8]: (key: Data, isMistake: Bool)] = [:]
+
+  mutating func add(_ key: Data, isNew: Bool = false) {
+    for text in exclusions.unused where byPattern[text]?.isMistake != true {
+      guard let distance = Exclusions.distance(from: text, to: key) else { continue }
+      let typoDistanceLimit = isNew ? 0 : 2  // A new key overwrites nothing.
+      byPattern[text] = (key: key, isMistake: !expectsNewNames || distance <= typoDistanceLimit)
+    }
+  }
+
+  mutating func add(_ step: ChangeSet.Step) {
+    for change in step.changes.reversed() { add(change.key, isNew: change.kind == .create) }
+  }
+}
+
 extension Invocation {
-  /// Wraps `changes` so that walking them warns of an exclusion that matches no key but resembles a changed key.
-  ///
-  /// - Parameter expectsNewNames: true for an import, where similar names are often intended, such as `leader` and
-  ///   `leader_election`. Then only a very close match gets a warning, and any other gets a note.
+  /// True if an exclusion that is probably misspelt stops the command. `diff` only shows keys.
+  private var refusesNearMatches: Bool {
+    !flags[Confirmation.yes] && !command.effects.isDisjoint(with: [.writesKeys, .writesFiles])
+  }
+
+  /// Wraps `changes` so that walking them fails before the first step if an exclusion matches no key, but resembles a
+  /// changed key.
   package func checkingExclusions(of changes: ChangeSet, expectsNewNames: Bool = false) -> ChangeSet {
     guard let exclusions else { return changes }
-    // If the warning would stop the command, hold back all changes until every exclusion has matched a key.
-    let warningIsFatal = session.isTypedAtPrompt || session.settings.isStrict || session.settings.treatsWarningsAsErrors
+    let mayFail = refusesNearMatches || session.settings.treatsWarningsAsErrors
     return ChangeSet(isRepeatable: changes.isRepeatable) { emit in
+      var matches = NearMatches(exclusions: exclusions, expectsNewNames: expectsNewNames)
+      if mayFail, changes.isRepeatable, !exclusions.unused.isEmpty {  // A survey needs little memory for any size.
+        let checked = try await changes.surveyed { matches.add($0) }.changes
+        try report(matches)
+        try await checked.walk(emit)
+        return
+      }
       var held: [ChangeSet.Step] = []
-      var nearMatches: [[UInt8]: (key: Data, isMistake: Bool)] = [:]
+      var meter = InputMeter("the source", remedy: "add --yes to write before every --exclude has matched a key")
       try await changes.walk { step in
-        let unused = exclusions.unused
-        for text in unused {
-          for change in step.changes.reversed() where nearMatches[text]?.isMistake != true {
-            guard let distance = Exclusions.distance(from: text, to: change.key) else { continue }
-            let typoDistanceLimit = change.kind == .create ? 0 : 2  // A new key overwrites nothing, so warn less.
-            nearMatches[text] = (key: change.key, isMistake: !expectsNewNames || distance <= typoDistanceLimit)
-          }
-        }
+        matches.add(step)
         held.append(step)
-        if warningIsFatal, !unused.isEmpty { return }
-        let released = exchange(&held, with: [])
-        for step in released { try await emit(step) }
+        if mayFail, !exclusions.unused.isEmpty { return try meter.add(step) }
+        for step in exchange(&held, with: []) { try await emit(step) }
       }
-      for text in exclusions.unused {
-        guard let (key, isMistake) = nearMatches[text] else { continue }
-        exclusions.markAsReported(text)
-        let message = Exclusions.message(for: text)
-        let cause = "it does not protect \(Quoting.quoted(key))"
-        if isMistake {
-          let remedy = "correct the pattern; omit it only if no key needs its protection"
-          throw ShellError.badArguments(message, cause: cause, remedy: remedy)
-        } else {
-          try session.notePossibleMistake(Warning(message, cause: cause))
-        }
-      }
-      try noteUnusedExclusions()
+      try report(matches)
       for step in held { try await emit(step) }
     }
+  }
+
+  /// Reads the names in a range, and throws if an exclusion matches none of them, but resembles one.
+  ///
+  /// - Returns: the revision for which the result holds.
+  package func checkExclusions(in range: KeyRange, at revision: Int64) async throws -> Int64 {
+    guard let exclusions else { return revision }
+    var matches = NearMatches(exclusions: exclusions)
+    var scan = FilteredScan(range, filter, on: etcd, at: revision, keysOnly: true)
+    while !exclusions.unused.isEmpty, let page = try await scan.next() {
+      for kv in page { matches.add(kv.key) }
+    }
+    try report(matches)
+    return scan.revision
+  }
+
+  private func report(_ matches: NearMatches) throws(ShellError) {
+    for text in matches.exclusions.unused {
+      guard let (key, isMistake) = matches.byPattern[text] else { continue }
+      matches.exclusions.markAsReported(text)
+      let message = Exclusions.message(for: text)
+      let cause = "it does not protect \(Quoting.quoted(key))"
+      if isMistake, refusesNearMatches {
+        throw .badArguments(message, cause: cause, remedy: "correct the pattern; if it is right, add --yes")
+      }
+      let warning = Warning(message, cause: cause)
+      try session.warn(isMistake ? warning : warning.asPossibleMistake)
+    }
+    try noteUnusedExclusions()
   }
 
   /// Prints a note for each exclusion that matched no key, except for commands that wait, such as `watch`.
