@@ -6,7 +6,11 @@ import ShellLanguage
 /// How many keys or files `--prune` may delete.
 struct DeletionLimit {
   static let flag = Flag.text(
-    "max-delete", "fail without changing anything if --prune would delete more than this number or percentage"
+    "max-delete",
+    """
+    fail without changing anything if --prune would delete more than this number or percentage; unless etch asks for \
+    confirmation, the default is 50%, or one deletion
+    """
   ).withPlaceholder("N|N%")
 
   private enum Maximum {
@@ -34,7 +38,7 @@ struct DeletionLimit {
     }
   }
 
-  /// Throws if the limit is exceeded. Without a limit, warns if most of the target is deleted.
+  /// Throws if the limit is exceeded. The default limit only warns if a person reviews the deletions.
   ///
   /// - Parameters:
   ///   - total: the number of keys or files in the target before the change.
@@ -42,21 +46,25 @@ struct DeletionLimit {
   func check(_ deletions: ChangeSet.Sample, of total: Int, noun: String, for invocation: Invocation) throws(ShellError)
   {
     let share = "\(deletions.count) of \(total) \(noun)\(total == 1 ? "" : "s")"
-    let allowedCount: Int
-    switch maximum {
-    case .count(let count): allowedCount = count
-    case .percent(let percent): allowedCount = total * percent / 100
-    case nil:
-      if deletions.count > total / 2 {
-        try invocation.warn("--prune deletes \(share); use --max-delete to set a limit")
+    let allowedCount =
+      switch maximum {
+      case .count(let count): count
+      case .percent(let percent): total * percent / 100
+      case nil: max(total / 2, 1)
       }
-      return
-    }
     guard deletions.count > allowedCount else { return }
+    if maximum == nil {
+      if deletions.count == total, invocation[KeyFileFlags.allowsEmpty] { return }  // That flag permits exactly this.
+      if invocation.asksForConfirmation || invocation.isDiff {
+        return try invocation.warn("--prune deletes \(share); an unattended run needs --max-delete for more than half")
+      }
+    }
+    let limit = maximum == nil ? "is more than half" : "exceeds --max-delete \(invocation[Self.flag])"
+    let permission = maximum == nil ? "allow the deletions with --max-delete \(deletions.count)" : "raise --max-delete"
     throw ShellError(
-      "--prune would delete \(share), which exceeds --max-delete \(invocation[Self.flag])",
+      "--prune would delete \(share), which \(limit)",
       cause: "the source does not contain \(deletions.listed)",
-      remedy: "nothing was changed; check that the source is complete, or raise --max-delete",
+      remedy: "nothing was changed; check that the source is complete, or \(permission)",
       status: ExitStatus.invalidInput)
   }
 }

@@ -15,7 +15,7 @@ extension Command {
       in the file. --exclude applies to the keys under their new names.
 
       Existing keys that are missing from the source are kept. Add --prune to delete them; --prune never changes or
-      deletes a key that has a lease. With --max-delete, an import that would delete more keys changes nothing.
+      deletes a key that has a lease. An import that would delete more keys than --max-delete allows changes nothing.
 
         import config --into /app --prune --max-delete 20%
 

@@ -39,11 +39,10 @@ struct ImportOptions: CommandOptions {
 
   /// Checks that the arguments clearly limit where `--prune` may delete keys.
   private func checkTarget(in arguments: some Arguments) throws(ShellError) {
-    for flag in [KeyFileFlags.allowsIncomplete, GlobalFlags.salvage] where arguments[flag] {
+    if arguments[GlobalFlags.salvage] {
       throw .badArguments(
-        "--prune and --\(flag.flag.name) cannot be combined",
-        cause: "keys that are missing from a damaged or incomplete source would be deleted",
-        remedy: "import without --prune", at: arguments.word(of: flag))
+        "--prune and --salvage cannot be combined", cause: "keys that are missing from a damaged source would be deleted",
+        remedy: "import without --prune", at: arguments.word(of: GlobalFlags.salvage))
     }
     let flagWords = Flag.list(KeyFileFlags.into, KeyFileFlags.strip).compactMap { arguments.word(of: $0) }
     if let word = (names + flagWords).first(where: { $0.endsInEmptyVariable(asPrefix: false) }) {

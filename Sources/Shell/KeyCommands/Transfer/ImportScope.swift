@@ -84,14 +84,23 @@ struct ImportScope {
     var skipped: [Data] { base.skipped.compactMap(scope.renaming.newName) }
     var missingSubmodules: [Data] { base.missingSubmodules.compactMap(scope.renaming.newName) }
     var isExplicitlyEmpty: Bool { base.isExplicitlyEmpty }
+    var mayBeTruncated: Bool { base.mayBeTruncated }
+    var leasedWithoutTTL: [KeyValue] {
+      var copy = self  // These keys come again in the pages, and must be counted only then.
+      return copy.imported(base.leasedWithoutTTL)
+    }
 
     mutating func next() async throws -> [KeyValue]? {
       while let page = try await base.next() {
-        let keys = scope.filter.keys(in: scope.selectsNewNames ? selected(renamed(page)) : renamed(selected(page)))
+        let keys = imported(page)
         count += keys.count
         if !keys.isEmpty { return keys }
       }
       return nil
+    }
+
+    private mutating func imported(_ page: [KeyValue]) -> [KeyValue] {
+      scope.filter.keys(in: scope.selectsNewNames ? selected(renamed(page)) : renamed(selected(page)))
     }
 
     private mutating func selected(_ page: [KeyValue]) -> [KeyValue] {

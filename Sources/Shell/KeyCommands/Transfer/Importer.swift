@@ -133,8 +133,8 @@ struct Importer {
   }
 
   /// Throws if `--prune` may not make these deletions. `keptCount` is the number of stored keys that are in the source.
-  private func checkDeletions(_ deletions: [KeyChange], keptCount: Int, missingSubmodules: [Data]) throws(ShellError) {
-    let submodule = missingSubmodules.first { directory in deletions.contains { $0.key.starts(with: directory) } }
+  private func checkDeletions(_ deletions: [KeyChange], keptCount: Int, by keys: some KeyPages) throws(ShellError) {
+    let submodule = keys.missingSubmodules.first { directory in deletions.contains { $0.key.starts(with: directory) } }
     if let submodule, !invocation[KeyFileFlags.allowsEmpty] {
       throw ShellError(
         "--prune would delete the keys under \(Quoting.quoted(submodule))",
@@ -143,6 +143,16 @@ struct Importer {
         status: ExitStatus.invalidInput)
     }
     let sample = deletions.reduce(into: ChangeSet.Sample()) { $0.add($1.key) }
+    if keys.mayBeTruncated, !invocation[KeyFileFlags.allowsIncomplete] {
+      let problem = "\(sourceName) does not end with a newline, so it may be truncated"
+      guard deletions.isEmpty else {
+        throw ShellError(
+          problem, cause: "--prune would delete \(sample.listed)",
+          remedy: "if the source is complete, end it with a newline or add --allow-incomplete",
+          status: ExitStatus.invalidInput)
+      }
+      try invocation.session.notePossibleMistake(Warning(problem))
+    }
     try limit.check(sample, of: keptCount + deletions.count, noun: "key", for: invocation)
   }
 
@@ -201,13 +211,13 @@ struct Importer {
     } else {
       do throws(ShellError) {
         let keptCount = sameCount + changes.count { $0.kind != .create }
-        try checkDeletions(deletions, keptCount: keptCount, missingSubmodules: keys.missingSubmodules)
+        try checkDeletions(deletions, keptCount: keptCount, by: keys)
       } catch {
         refusal = error
       }
     }
-    // `import` fails now. `diff` first shows the differences, and reports the refusal at the end.
-    if let refusal, invocation.command.effects.contains(.writesKeys) { throw refusal }
+    // `import` fails now. Its dry run and `diff` first show the differences, and report the refusal at the end.
+    if let refusal, !invocation.isDiff, !invocation[DryRun.flag] { throw refusal }
     if leased.count > 0 {
       invocation.console.writeErrorLine("kept these keys because they have a lease: \(leased.listed)")
     }

@@ -29,8 +29,8 @@ enum KeyFileFlags {
   static let allowsIncomplete = Flag.bool(
     "allow-incomplete",
     """
-    accept a file that has no keys; in strict mode, also accept a file that is incomplete or lacks a \
-    requested key
+    accept a source that is empty, is incomplete or lacks a requested key, and skip keys whose lease cannot be \
+    restored; with --prune, accept no gap other than a missing final newline
     """)
   static let remedyForGap = "add --allow-incomplete to use the file anyway"
 
@@ -73,11 +73,14 @@ extension Arguments {
 }
 
 extension Invocation {
-  /// True if keys that are missing from the source are an error. They always are with --prune. They also are in a
-  /// strict import and in `diff --exit-code`, unless --allow-incomplete is given. A plain `diff` only shows them.
+  /// True for `diff --with`, which shares the code of `import`, but only shows the changes.
+  var isDiff: Bool { command.effects.isDisjoint(with: [.writesKeys, .writesFiles]) }
+
+  /// True if keys that are missing from the source are an error. They always are with --prune. They also are in an
+  /// import and in `diff --exit-code`, unless --allow-incomplete is given. A plain `diff` only shows them.
   var refusesIncomplete: Bool {
-    let isStrict = flags[Command.exitCodeFlag] || (session.settings.isStrict && command.effects.contains(.writesKeys))
-    return flags[KeyFileFlags.prunes] || (isStrict && !flags[KeyFileFlags.allowsIncomplete])
+    let needsAllKeys = !isDiff || flags[Command.exitCodeFlag]
+    return flags[KeyFileFlags.prunes] || (needsAllKeys && !flags[KeyFileFlags.allowsIncomplete])
   }
 
   /// The directory that the names in a map, table or folder are relative to: the current directory, or none if `--into`
@@ -104,6 +107,7 @@ extension Invocation {
       message throws(ShellError) in
       if !isSilent { try warn(message) }
     }
+    text.needsLeaseColumns = session.settings.isStrict || self[KeyFileFlags.prunes] || flags[Command.exitCodeFlag]
     if !isSilent {
       text.showNote = note
       text.showPossibleMistake = { message throws(ShellError) in try session.notePossibleMistake(Warning(message)) }
