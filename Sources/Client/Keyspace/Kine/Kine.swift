@@ -9,6 +9,9 @@ package enum Kine {
     """
   package static let remedy = "change objects with kubectl, and check or back up kine's database with its own tools"
 
+  /// The times to live that etcd allows. A larger number in the place of a lease is an ID from a real etcd.
+  static let leaseTTLs: ClosedRange<Int64> = 1...9_000_000_000
+
   /// The target number of keys in the range that a scan requests for one page (see ``PageRanges``). It is effectively
   /// unlimited, so that no range is shortened: kine needs three requests for a range that ends inside a directory.
   static let reach = Int.max / 2

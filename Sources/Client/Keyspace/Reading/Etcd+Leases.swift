@@ -9,7 +9,7 @@ extension Etcd {
   /// The times to live with which leases were granted, omitting those that have ended.
   package func grantedTTLs(ofLeases ids: Set<Int64>) async throws(EtcdError) -> [Int64: Int64] {
     // kine keeps no leases. It stores a key's time to live in the place of a lease ID.
-    if isKine { return Dictionary(uniqueKeysWithValues: ids.filter { $0 > 0 }.map { ($0, $0) }) }
+    if isKine { return Dictionary(uniqueKeysWithValues: ids.filter(Kine.leaseTTLs.contains).map { ($0, $0) }) }
     let ids = ids.sorted()
     let ttls = try await requestForEachLease(ids) { id async throws(EtcdError) in
       try await leaseTimeToLive(.with { $0.id = id }).grantedTtl

@@ -10,6 +10,8 @@ package struct ChangeSet: Sendable {
     package var conditions: [Compare] = []
     /// A lease to grant before this step or a later one attaches a key to it.
     package var lease: LeaseGrantRequest?
+    /// True if ``lease`` still existed when the step was planned, so that it is granted only if it has ended since.
+    package var leaseExists = false
     package var remark: Remark?
     /// True for a step at the end of a set that may be written only after all non-final steps have succeeded.
     package var isFinal = false
@@ -30,6 +32,8 @@ package struct ChangeSet: Sendable {
   package enum Remark: Sendable {
     case withoutLease(Data)
     case leftOut(Data)
+    /// The key is left out because a running program may own it, or because it would never expire.
+    case hasLease(Data), leaseHasEnded(Data)
   }
 
   /// A count of keys, with the first few as examples.
@@ -61,6 +65,8 @@ package struct ChangeSet: Sendable {
     package private(set) var emptyStepCount = 0
     package private(set) var withoutLease = Sample()
     package private(set) var leftOut = Sample()
+    package private(set) var leftWithLease = Sample()
+    package private(set) var leftWithEndedLease = Sample()
     /// The overwritten keys that had a lease, and now have none.
     package private(set) var detached = Sample()
 
@@ -88,6 +94,8 @@ package struct ChangeSet: Sendable {
       switch step.remark {
       case .withoutLease(let key): withoutLease.add(key)
       case .leftOut(let key): leftOut.add(key)
+      case .hasLease(let key): leftWithLease.add(key)
+      case .leaseHasEnded(let key): leftWithEndedLease.add(key)
       case nil: break
       }
     }

@@ -86,7 +86,7 @@ package struct ChangeWriter: Sendable {
   package mutating func add(_ step: ChangeSet.Step) async throws {
     if let lease = step.lease {
       leases = leases ?? RestoredLeases(on: etcd)
-      leases?.plan(lease)
+      leases?.plan(lease, exists: step.leaseExists)
     }
     if step.changes.isEmpty { return }
     // Flush before a repeated key, because batches may overtake each other, and none may name a key twice.
@@ -143,7 +143,7 @@ package struct ChangeWriter: Sendable {
     return batches
   }
 
-  /// - Returns: the steps of batches that were too large.
+  /// - Returns: the steps of batches that were too large, or whose leases must be granted first.
   private mutating func send(_ batches: [Batch]) async throws -> [ChangeSet.Step] {
     try await leases?.grant(for: batches.flatMap(\.steps))
     try Task.checkCancellation()
@@ -158,11 +158,13 @@ package struct ChangeWriter: Sendable {
       return await CommandTimeout.$excludesUpload.withValue(true) { await outcome(of: write) }
     }
     var stepsToRetry: [ChangeSet.Step] = []
+    var stepsWithoutLease: [ChangeSet.Step] = []
     var failure: (any Error)?
     for (batch, answer) in zip(batches, answers) {
       switch answer {
       case .success(let response) where response.succeeded: record(batch, writtenAt: response.header.revision)
       case .success: failure = failure ?? Conflict(conditions: batch.steps.flatMap(\.conditions))
+      case .failure(let error) where error.is(.leaseNotFound): stepsWithoutLease += batch.steps
       case .failure(let error):
         if batch.steps.count > 1, limits.shrink(after: error, operations: batch.operationCount, bytes: batch.size) {
           stepsToRetry += batch.steps
@@ -175,6 +177,10 @@ package struct ChangeWriter: Sendable {
     if let failure {
       if (failure as? EtcdError)?.code == .deadlineExceeded { pace.learn(thatTimedOut: size) }
       throw failure
+    }
+    if !stepsWithoutLease.isEmpty {
+      guard try await leases?.planEnded(among: stepsWithoutLease) == true else { throw EtcdError.leaseNotFound }
+      stepsToRetry += stepsWithoutLease
     }
     if stepsToRetry.isEmpty { pace.learn(that: size, took: .now - start) }
     return stepsToRetry

@@ -15,6 +15,8 @@ final class RestoredLeases: Sendable {
 
   private struct State {
     var planned: [Int64: LeaseGrantRequest] = [:]
+    /// The leases that existed when they were looked up. They belong to other clients, and are not renewed.
+    var existing: [Int64: LeaseGrantRequest] = [:]
     var granted: [Int64: Lease] = [:]
     var renewing: Task<Void, Never>?
   }
@@ -26,7 +28,23 @@ final class RestoredLeases: Sendable {
 
   init(on etcd: any Etcd) { self.etcd = etcd }
 
-  func plan(_ request: LeaseGrantRequest) { state.withLock { $0.planned[request.id] = request } }
+  func plan(_ request: LeaseGrantRequest, exists: Bool) {
+    state.withLock { state in
+      guard state.granted[request.id] == nil else { return }
+      if exists { state.existing[request.id] = request } else { state.planned[request.id] = request }
+    }
+  }
+
+  /// Plans to grant those of the steps' leases that have ended since they were looked up. Returns false if none has.
+  func planEnded(among steps: [ChangeSet.Step]) async throws(EtcdError) -> Bool {
+    let used = Set(steps.flatMap(\.changes).compactMap(\.new?.lease))
+    let existing = state.withLock { used.intersection($0.existing.keys) }
+    let ended = existing.subtracting(try await etcd.grantedTTLs(ofLeases: existing).keys)
+    state.withLock { state in
+      for id in ended { state.planned[id] = state.existing.removeValue(forKey: id) }
+    }
+    return !ended.isEmpty
+  }
 
   /// Grants the planned leases to which the steps attach keys.
   func grant(for steps: [ChangeSet.Step]) async throws(EtcdError) {
@@ -36,7 +54,12 @@ final class RestoredLeases: Sendable {
     }
     _ = try await requestForEachLease(requests) { [self] request async throws(EtcdError) in
       let start = ContinuousClock.now
-      let ttl = Duration.seconds(try await etcd.leaseGrant(request).ttl)
+      var ttl = Duration.seconds(request.ttl)
+      do throws(EtcdError) {
+        ttl = .seconds(try await etcd.leaseGrant(request).ttl)
+      } catch  where error.is(.leaseExists) {
+        // The client repeats a grant whose response was lost.
+      }
       state.withLock { $0.granted[request.id] = Lease(end: start + ttl, nextRenewal: start + ttl / 2, ttl: ttl) }
     }
   }

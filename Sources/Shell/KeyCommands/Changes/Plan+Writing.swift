@@ -34,11 +34,14 @@ extension Plan {
         }
         try await writer.flush()
       } catch {
-        if let loss = stopRenewingLeases(of: writer) { invocation.session.note(loss) }
+        if let loss = stopRenewingLeases(of: writer) { invocation.note(loss) }
         let cause = blaming(largest, ifTooLarge: error)
         throw await failure(cause, of: writer, done)
       }
-      if let loss = stopRenewingLeases(of: writer) { invocation.session.warnAfterwards(loss) }
+      if let loss = stopRenewingLeases(of: writer) {
+        throw ShellError(
+          loss, cause: progressText(of: writer, done), remedy: "import them from a machine that is closer to the cluster")
+      }
 
       // Report no revisions for an atomic script or a dry run, which has written nothing yet.
       let revisions = invocation.session.settings.writes.isHeldBack ? nil : writer.revisions
@@ -50,13 +53,11 @@ extension Plan {
     }
   }
 
-  /// - Returns: a warning if keys were lost because their leases ended.
-  private func stopRenewingLeases(of writer: ChangeWriter) -> Warning? {
+  /// - Returns: a message if keys were lost because their leases ended.
+  private func stopRenewingLeases(of writer: ChangeWriter) -> String? {
     let overdue = writer.stopRenewingLeases()
     guard overdue.count > 0, !invocation.session.settings.writes.isHeldBack else { return nil }
-    return Warning(
-      "these keys have probably expired, because their leases could not be renewed in time: \(overdue.listed)",
-      remedy: "import them from a machine that is closer to the cluster")
+    return "these keys have probably expired, because their leases could not be renewed in time: \(overdue.listed)"
   }
 
   private func informOfSplit(into revisions: ClosedRange<Int64>) {

@@ -117,6 +117,8 @@ struct Plan: Sendable {
       summary.withoutLease,
       after: "these keys \(verb) written without a lease, because their lease expired or was revoked")
     show(summary.leftOut, after: "skipped")
+    show(summary.leftWithLease, after: "skipped \(keyCount(summary.leftWithLease.count)) with a lease")
+    show(summary.leftWithEndedLease, after: "skipped \(keyCount(summary.leftWithEndedLease.count)) whose lease has ended")
   }
 
   // MARK: The question
@@ -153,6 +155,11 @@ struct Plan: Sendable {
     }
     if let added = try await invocation.etcd.range(request).kvs.first { throw ShellError.changedMeanwhile(added.key) }
   }
+}
+
+extension Invocation {
+  /// True if a key that had a lease may be written without one: with `--yes`, or if a person is asked first.
+  var mayMakeKeysPermanent: Bool { flags[Confirmation.yes] || asksForConfirmation }
 }
 
 extension ShellError {

@@ -25,6 +25,9 @@ extension Command {
       The old values are written as a new revision, so the history is preserved. Each transaction contains up to 128
       changes, and concurrent changes by other clients are never overwritten. A key is reattached to its old lease if
       that lease still exists.
+
+      With --prefix or a pattern, revert skips the keys that now have a lease, such as locks, and those whose old lease
+      has ended. You can revert such a key by itself. If it would then never expire, etch asks first, or needs --yes.
       """,
     examples: [
       "put /app/port 8080", "put /app/port 8081", "revert /app/port", "revert --prefix /app/ --rev 3 --dry-run",
@@ -49,11 +52,8 @@ extension Command {
       var leases = LeaseCache(etcd: invocation.etcd)
       while let batch = try await comparison.next() {
         try await leases.prefetch(batch.compactMap(\.new?.lease))
-        for var change in batch {
-          let isLeaseValid = try await leases.contains(change.new?.lease ?? 0)
-          if !isLeaseValid { change.new?.lease = 0 }
-          if change.isNone { continue }
-          let step = ChangeSet.Step.guarded(change, remark: isLeaseValid ? nil : .withoutLease(change.key))
+        for change in batch {
+          guard let step = try await invocation.step(reverting: change, &leases) else { continue }
           try await invocation.warnOfDeletionMarks(in: step, from: invocation.etcd)
           try await take(step)
         }
@@ -77,13 +77,33 @@ extension Command {
     }
     guard let outcome else { return }
     let count = outcome.summary.stepCount
+    let isSame = count == 0 && outcome.summary.emptyStepCount == 0  // A skipped key is an empty step.
     invocation.report(
-      count == 0 ? "nothing is different from revision \(revision)" : "\(keyCount(count)) \(action)",
+      isSame ? "nothing is different from revision \(revision)" : "\(keyCount(count)) \(action)",
       ["keys": .count(count), "reverted to": .count(revision)] + outcome.fields)
   }
 }
 
 extension Invocation {
+  /// The step that makes or skips a change; nil if the key already has the value that it would get.
+  fileprivate func step(reverting change: KeyChange, _ leases: inout LeaseCache) async throws -> ChangeSet.Step? {
+    var change = change
+    let hasLease = (change.old?.lease ?? 0) != 0
+    let hasOldLeaseEnded = try await !leases.contains(change.new?.lease ?? 0)
+    if hasOldLeaseEnded { change.new?.lease = 0 }
+    if change.isNone { return nil }
+    if selectsMany, hasLease { return ChangeSet.Step(remark: .hasLease(change.key)) }
+    if selectsMany, hasOldLeaseEnded { return ChangeSet.Step(remark: .leaseHasEnded(change.key)) }
+    let becomesPermanent = hasOldLeaseEnded || (hasLease && change.new?.lease == 0)
+    if becomesPermanent, !mayMakeKeysPermanent {
+      throw ShellError(
+        "\(quoted(change.key)) would never expire",
+        cause: hasOldLeaseEnded ? "its old lease has ended" : "it has a lease now, but had none at that revision",
+        remedy: "add --yes to restore the key without a lease", run: correctedLines(adding: [Confirmation.yes.flag]))
+    }
+    return .guarded(change, remark: hasOldLeaseEnded ? .withoutLease(change.key) : nil)
+  }
+
   /// The error for a missing revision. It suggests `log`, because the last revision may concern unrelated keys.
   fileprivate func missingRevision() -> ShellError {
     let log: SuggestedCommand = selectsMany ? "log --prefix" : "log"
@@ -106,15 +126,23 @@ extension Invocation {
 }
 
 extension Plan {
-  /// Shows and writes the change. Asks first if another client wrote the current value, which may have been a fix.
+  /// Shows and writes the change. Asks first if the key loses a lease, or if another client wrote the current value,
+  /// which may have been a fix.
   fileprivate func revertOneKey(_ changes: ChangeSet, as action: String) async throws -> Outcome {
     var surveyedChange: KeyChange?
     let survey = try await survey(changes) { surveyedChange = $0.changes.first }  // Writes nothing yet.
     guard let change = surveyedChange else { return try await write(survey.changes, as: action) }
     let lines = invocation.maskedLines(of: change)
     let journal = invocation.session.withWriteLog { $0.journal }
+    var risks: [String] = []
     if let old = change.old, !journal.hasWritten(old) {
-      let text = "another client wrote the current value (revision \(old.modRevision)); \(survey.summary.text)?"
+      risks.append("another client wrote the current value (revision \(old.modRevision))")
+    }
+    if survey.summary.withoutLease.count + survey.summary.detached.count > 0 {
+      risks.append("the key will have no lease, and will never expire")
+    }
+    if !risks.isEmpty {
+      let text = (risks + ["\(survey.summary.text)?"]).joined(separator: "; ")
       try await invocation.confirm(Question(text, facts: lines))
     } else if Question.askInView != nil {  // A full-screen view always asks, as a keystroke may be accidental.
       try await invocation.confirm(Question("restore this value?", facts: lines))

@@ -12,7 +12,8 @@ extension Command {
     details: """
       Writes the keys from a file, or from standard input if the file is -. Keys that already have the same value are
       skipped, so you can safely repeat an interrupted import. An expired lease is granted again with the TTL recorded
-      in the file. --exclude applies to the keys under their new names.
+      in the file. If the file has no TTL, add --allow-incomplete to skip the lease's keys, or --yes to make them
+      permanent. --exclude applies to the keys under their new names.
 
       Existing keys that are missing from the source are kept. Add --prune to delete them; --prune never changes or
       deletes a key that has a lease. An import that would delete more keys than --max-delete allows changes nothing.
@@ -64,15 +65,17 @@ extension Command {
     let result = plan.isDryRun ? try await plan.list(changes) : try await plan.carryOut(changes, as: action)
     guard var outcome = result else { return }
     let summary = outcome.summary
-    // A written key of the source is a step, and an unchanged key is an empty step. Deletions are steps too.
-    let sourceKeyCount = summary.stepCount + summary.emptyStepCount - summary[.delete].count
+    // A written key of the source is a step, and an unchanged or skipped key is an empty step.
+    // Deletions are steps too.
+    let unchangedCount = summary.emptyStepCount - summary.leftWithEndedLease.count
+    let sourceKeyCount = summary.stepCount + unchangedCount - summary[.delete].count
     if !plan.isPreviewed, !invocation.session.settings.writes.isHeldBack, summary[.delete].count > 0 {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
     }
     if !plan.isDryRun || !invocation.personReadsResults {
       let unchanged = invocation.sentence("the same already", plainly: "unchanged")
       var sentence = "\(keyCount(sourceKeyCount)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
-      sentence += ", \(summary.emptyStepCount) \(unchanged)"
+      sentence += ", \(unchangedCount) \(unchanged)"
       if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }
       // If nothing was written, report the current revision, at which the keys already match the source.
       if outcome.revision == nil, invocation.printsFields, !plan.isDryRun,
@@ -80,7 +83,7 @@ extension Command {
       {
         outcome.revision = try? await invocation.etcd.currentRevision()
       }
-      let counts: Record = ["keys": .count(sourceKeyCount), "unchanged": .count(summary.emptyStepCount)]
+      let counts: Record = ["keys": .count(sourceKeyCount), "unchanged": .count(unchangedCount)]
       invocation.report(sentence, counts + outcome.fields + ["dry run": .flag(plan.isDryRun)])
     }
     if plan.isDryRun { invocation.console.writeErrorLine("this would \(summary.text)") }

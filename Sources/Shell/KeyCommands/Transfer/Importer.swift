@@ -83,7 +83,8 @@ struct Importer {
           let targets = scope.targets(on: invocation.etcd, at: revision, isConfined: true)
           return try await prune(targets, to: &keys, take)
         }
-        var puts = PutPlanner(on: invocation.etcd, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
+        var puts = PutPlanner(for: invocation, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
+        try await puts.checkLeases(of: keys.leasedWithoutTTL, leaseTTLs: [:])
         // Look up unsorted keys at one revision, so as not to read the import's own writes. Don't do so for a pipe,
         // which may deliver a key long after its stored value has changed.
         var lookup = KeyLookup(on: invocation.etcd, at: revision, keepsRevision: !isPipe && !keys.isAscending)
@@ -92,7 +93,7 @@ struct Importer {
           try await lookup.prefetch(group.pages.flatMap { $0.keys.map(\.key) })
           for (page, leaseTTLs) in group.pages {
             let stored = try await lookup.pairs(of: page.map(\.key))
-            try await puts.leases.prefetch(page.lazy.map(\.lease))
+            try await puts.checkLeases(of: page, leaseTTLs: leaseTTLs)
             for kv in keys.isAscending ? page : Self.withRepetitionsLast(page) {
               try await take(try await puts.step(to: kv, replacing: stored[kv.key], leaseTTLs: leaseTTLs))
             }
@@ -227,14 +228,11 @@ struct Importer {
     if let size = sizes.max(), size > Self.smallValueMax, let index = sizes.firstIndex(of: size) {
       changes.insert(changes.remove(at: index), at: 0)
     }
-    var puts = PutPlanner(on: invocation.etcd, layout, isGuarded: true, hasDistinctKeys: true)
+    var puts = PutPlanner(for: invocation, layout, isGuarded: true, hasDistinctKeys: true)
+    try await puts.checkLeases(of: changes.compactMap { $0.new?.lease == 0 ? nil : $0.new }, leaseTTLs: keys.leaseTTLs)
     for _ in 0..<sameCount { try await take(ChangeSet.Step()) }  // An empty step counts as an unchanged key.
-    // Look up the leases page by page, because one may end while earlier pages are written.
-    for page in changes.chunks(of: 1000) {
-      try await puts.leases.prefetch(page.lazy.map { $0.new!.lease })
-      for change in page {
-        try await take(try await puts.step(to: change.new!, replacing: change.old, leaseTTLs: keys.leaseTTLs))
-      }
+    for change in changes {
+      try await take(try await puts.step(to: change.new!, replacing: change.old, leaseTTLs: keys.leaseTTLs))
     }
     // Delete last, so that an import that stops halfway leaves too many keys rather than too few.
     for deletion in deletions {
@@ -350,60 +348,5 @@ struct Importer {
     throw ShellError(
       message, cause: prunes ? "--prune would delete every key in the target" : nil,
       remedy: "add \(overrideFlag) to accept a source without keys", status: ExitStatus.invalidInput)
-  }
-}
-
-/// Makes the steps that give stored keys the values and leases of a source.
-private struct PutPlanner {
-  private let layout: MapLayout
-  private let isGuarded: Bool
-  var leases: LeaseCache
-  /// Maps each planned key's hash to the hash of its value and lease. Nil if the source is known not to repeat keys.
-  private var planned: [Int: Int]?
-  /// The stored keys that the import detaches from their leases.
-  private(set) var detachedKeys = ChangeSet.Sample()
-
-  init(on etcd: any Etcd, _ layout: MapLayout, isGuarded: Bool, hasDistinctKeys: Bool) {
-    self.layout = layout
-    self.isGuarded = isGuarded
-    leases = LeaseCache(etcd: etcd)
-    planned = hasDistinctKeys ? nil : [:]
-  }
-
-  /// The step that writes `kv`; empty if the key is unchanged. A lease that has ended is granted again with its TTL
-  /// from `leaseTTLs`, or else the key is written without a lease.
-  mutating func step(to kv: KeyValue, replacing stored: KeyValue?, leaseTTLs: [Int64: Int64]) async throws
-    -> ChangeSet.Step
-  {
-    var kv = kv
-    var step = ChangeSet.Step()
-    if kv.lease == 0, let stored, stored.lease != 0 { detachedKeys.add(kv.key) }
-    if kv.lease != 0, try await !leases.contains(kv.lease) {
-      if let ttl = leaseTTLs[kv.lease] {
-        step.lease = .with {
-          $0.id = kv.lease
-          $0.ttl = ttl
-        }
-        leases.add(kv.lease)
-      } else {
-        kv.lease = 0
-        step.remark = .withoutLease(kv.key)
-      }
-    }
-    add(kv, replacing: stored, to: &step)
-    return step
-  }
-
-  private mutating func add(_ kv: KeyValue, replacing stored: KeyValue?, to step: inout ChangeSet.Step) {
-    let hashes = planned.map { _ in (key: kv.key.fingerprint(), content: kv.value.fingerprint(with: kv.lease)) }
-    if let hashes, let earlier = planned?[hashes.key] {  // A repeated key overwrites the import's own earlier write.
-      if earlier == hashes.content { return }
-      step.changes = [KeyChange(key: kv.key, old: stored ?? KeyValue(), new: kv)]
-    } else {
-      if let stored, stored.lease == kv.lease, layout.isSame(stored.value, kv.value) { return }
-      step.changes = [KeyChange(key: kv.key, old: stored, new: kv)]
-      if isGuarded { step.conditions = step.changes.map(\.condition) }
-    }
-    if let hashes { planned?[hashes.key] = hashes.content }
   }
 }
