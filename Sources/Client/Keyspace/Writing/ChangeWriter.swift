@@ -25,6 +25,8 @@ package struct ChangeWriter: Sendable {
   /// The number of steps that were sent but got no response, and so may have been written.
   package private(set) var unknownCount = 0
   package private(set) var revisions: ClosedRange<Int64>?
+  /// The number of revisions that the confirmed transactions have created. A deletion that finds no key creates none.
+  package private(set) var createdRevisionCount = 0
   /// False to send steps in smaller batches on a slow link, even if they fit into one transaction.
   package var keepsStepsTogether = true
   /// True to let a large write exceed the timeout while its upload makes progress. Such a write can be cancelled with
@@ -162,7 +164,7 @@ package struct ChangeWriter: Sendable {
     var failure: (any Error)?
     for (batch, answer) in zip(batches, answers) {
       switch answer {
-      case .success(let response) where response.succeeded: record(batch, writtenAt: response.header.revision)
+      case .success(let response) where response.succeeded: record(batch, answeredBy: response)
       case .success: failure = failure ?? Conflict(conditions: batch.steps.flatMap(\.conditions))
       case .failure(let error) where error.is(.leaseNotFound): stepsWithoutLease += batch.steps
       case .failure(let error):
@@ -186,7 +188,12 @@ package struct ChangeWriter: Sendable {
     return stepsToRetry
   }
 
-  private mutating func record(_ batch: Batch, writtenAt revision: Int64) {
+  private mutating func record(_ batch: Batch, answeredBy response: TxnResponse) {
+    let revision = response.header.revision
+    let hasChangedKey = response.responses.contains {
+      if case .responseDeleteRange(let deletion) = $0.response { deletion.deleted > 0 } else { true }
+    }
+    if hasChangedKey { createdRevisionCount += 1 }
     writtenCount += batch.steps.count
     let known = revisions ?? revision...revision
     revisions = min(known.lowerBound, revision)...max(known.upperBound, revision)

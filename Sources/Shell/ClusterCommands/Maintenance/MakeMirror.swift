@@ -17,10 +17,11 @@ extension Command {
       affected, and leases are not copied.
 
       If either cluster becomes unavailable, etch says so and waits. It stops when it notices that either was wiped
-      or restored; see `help shell` for the limits. A write that has timed out can still arrive later. If a key
-      returns to what that write would leave, the running mirror writes the newer change again, even if another client
-      has reverted the key. Without permission to read the destination, it rewrites such keys after any write by another
-      client, for ten minutes.
+      or restored; see `help shell` for the limits.
+
+      A write that has timed out can still arrive later, and undo a newer change. etch cannot tell that from the same
+      change by another client, so it names the keys and stops. Without permission to read the destination, it does so
+      after any write by another client, for ten minutes after such a timeout.
 
       With --rev, etch skips the initial copy and mirrors only the changes starting at that revision. When it ends, etch
       prints the command that resumes it. A new initial copy deletes nothing, so keys that were deleted in the meantime
@@ -46,7 +47,14 @@ extension Command {
     } catch {
       failure = error
     }
-    await checkDestinationAtEnd(of: mirror, for: invocation)
+    if let lateWrite = await checkDestinationAtEnd(of: mirror) {
+      // Only one error can end the command, and none is shown after an interruption.
+      if failure == nil, !Task.isCancelled {
+        failure = lateWrite
+      } else {
+        invocation.console.writeErrorLine(Warning.label + invocation.session.describe(lateWrite))
+      }
+    }
     await destination.close()
     try MirrorEnding(mirror: mirror, invocation: invocation).report(failure)
   }
@@ -90,7 +98,7 @@ private func informIfSourceIsBehind(_ start: Int64, _ invocation: Invocation) as
       remedy: "if the source was wiped or restored, omit --rev"))
 }
 
-/// Runs the mirror, checks that the destination has not been wiped or restored, repairs it, and prints its progress.
+/// Runs the mirror, checks that the destination has not lost any of its changes, and prints its progress.
 private func runAndMonitor(_ mirror: Mirror, _ invocation: Invocation) async throws {
   try await withThrowingTaskGroup(of: Void.self) { group in
     group.addTask { try await mirror.run() }
@@ -98,7 +106,7 @@ private func runAndMonitor(_ mirror: Mirror, _ invocation: Invocation) async thr
       while true {
         try await Task.sleep(for: .seconds(5))
         try await mirror.checkDestination()
-        try await repair(mirror, for: invocation)
+        try await mirror.checkLateWrites()
       }
     }
     group.addTask {
@@ -113,23 +121,21 @@ private func runAndMonitor(_ mirror: Mirror, _ invocation: Invocation) async thr
   }
 }
 
-private func repair(_ mirror: Mirror, for invocation: Invocation, isLast: Bool = false) async throws {
-  let count = try await mirror.repairLateWrites(isLast: isLast)
-  if count > 0 {
-    invocation.note("wrote \(keyCount(count)) again, because a write that timed out may have arrived late")
-  }
-}
-
-/// Checks and repairs the destination a last time. The check clears the resume revision if the destination was wiped or
-/// restored.
-private func checkDestinationAtEnd(of mirror: Mirror, for invocation: Invocation) async {
-  guard mirror.count > 0 else { return }
+/// Checks the destination a last time, which clears the resume revision if it was wiped or restored.
+///
+/// - Returns: the error for a late write, if there may have been one.
+private func checkDestinationAtEnd(of mirror: Mirror) async -> ShellError? {
+  guard mirror.count > 0 else { return nil }
   // Use a new task, because the current task may have been cancelled.
-  await Task {
-    let timeout = Duration.seconds(1)
-    try? await CommandTimeout.$current.withValue(timeout) {
-      try await mirror.checkDestination()
-      await cancelling(at: .now + timeout) { try? await repair(mirror, for: invocation, isLast: true) }
+  return await Task {
+    await CommandTimeout.$current.withValue(.seconds(1)) { () -> ShellError? in
+      do {
+        try await mirror.checkDestination()
+        try await mirror.checkLateWrites(isLast: true)
+        return nil
+      } catch {
+        return error as? ShellError
+      }
     }
   }.value
 }

@@ -1,6 +1,7 @@
 import Essentials
 import EtcdAPI
 import Keyspace
+import ShellLanguage
 import Synchronization
 
 /// Copies the keys of one cluster to another, and then every change.
@@ -29,7 +30,7 @@ final class Mirror: Sendable {
   private let sourceOutage: Outage
   private let destinationOutage: Outage
   private let progress = Mutex(Progress())
-  /// Only the task whose turn it is may write, because a repair must not overtake a newer change.
+  /// Only the task whose turn it is may write, because a check for late writes must know all confirmed ones.
   private let abandonedWrites = Turnstile(AbandonedWrites())
 
   private struct Progress {
@@ -98,25 +99,12 @@ final class Mirror: Sendable {
     if revision < knownRevision { throw .destinationWentBack }
   }
 
-  /// Writes the keys again whose newest change may have been undone by a late write; see ``AbandonedWrites``.
+  /// Throws if a late write may have undone the newest change of a key; see ``AbandonedWrites``.
   /// - Parameter isLast: whether the mirror is ending.
-  /// - Returns: the number of keys.
-  func repairLateWrites(isLast: Bool = false) async throws -> Int {
-    try await abandonedWrites.withTurn { abandoned in
-      // Keep the old state until the repair is complete, because the mirror may be interrupted in the middle of it.
-      var repaired = abandoned
-      guard abandoned.canUndoNewerWrites, let steps = try? await repaired.takeRepairs(on: destination, isLast: isLast)
-      else { return 0 }
-      var writer = makeWriter()
-      writer.keepsStepsTogether = false
-      do {
-        try await write(steps, by: &writer, recordingIn: &repaired)
-      } catch is ChangeWriter.Conflict {
-        return 0  // A key has changed again, so the next check reads it anew.
-      }
-      abandoned = repaired
-      return steps.count
-    }
+  func checkLateWrites(isLast: Bool = false) async throws(ShellError) {
+    // If the destination doesn't answer, the next check asks again.
+    let suspicion = try? await abandonedWrites.withTurn { try await $0.takeSuspicion(on: destination, isLast: isLast) }
+    if let suspicion { throw suspicion }
   }
 
   private func makeWriter() -> ChangeWriter {
@@ -197,7 +185,8 @@ final class Mirror: Sendable {
     _ steps: [ChangeSet.Step], by writer: inout ChangeWriter, recordingIn abandoned: inout AbandonedWrites
   ) async throws {
     let firstRevision = progress.withLock { $0.destinationRevision }
-    var hadUnknownOutcome = false
+    let earlierRevisionCount = writer.createdRevisionCount
+    var abandonedCount = 0
     var knownRevision = firstRevision
     progress.withLock { $0.isWriting = true }
     defer { progress.withLock { ($0.isWriting, $0.confirmed) = (false, []) } }
@@ -211,7 +200,7 @@ final class Mirror: Sendable {
           try await writer.flush()
         } catch let error as EtcdError where writer.unknownCount > unknownCount {
           // Nothing is sent while the destination refuses connections, as during its restart.
-          if error.connectionProblem != .refused { hadUnknownOutcome = true }
+          if error.connectionProblem != .refused { abandonedCount += 1 }
           throw error
         }
       }
@@ -219,13 +208,13 @@ final class Mirror: Sendable {
       throw DestinationError(reason: error)
     }
     let newestRevision = try checkWrites(of: writer, follow: knownRevision)
-    let confirmed = progress.withLock { progress in
-      progress.destinationRevision = max(progress.destinationRevision, newestRevision)
-      return progress.confirmed
-    }
+    progress.withLock { $0.destinationRevision = max($0.destinationRevision, newestRevision) }
+    // In a restart or failover, an attempt often loses only its response. It has then created a revision before the
+    // retry, and has undone nothing.
+    let confirmedCount = writer.createdRevisionCount - earlierRevisionCount
+    let createdRevisions = min(confirmedCount + abandonedCount, Int(newestRevision - firstRevision))
     abandoned.record(
-      steps, after: firstRevision, createdRevisions: confirmed.count(where: Self.createsRevision),
-      hadUnknownOutcome: hadUnknownOutcome)
+      steps, after: firstRevision, createdRevisions: createdRevisions, hadUnknownOutcome: abandonedCount > 0)
   }
 
   /// Throws if a transaction since the last check found the destination at a revision below `knownRevision`. Otherwise
