@@ -54,7 +54,9 @@ struct YAMLMistakes {
     }
     guard typed.first == "&" else { return }
     let anchor = typed.dropFirst().prefix(while: Self.isInAnchor)
-    let endsWord = typed[anchor.endIndex...].first.map { $0.properties.isWhitespace || ",]}".unicodeScalars.contains($0) }
+    let endsWord = typed[anchor.endIndex...].first.map {
+      $0.properties.isWhitespace || ",]}".unicodeScalars.contains($0)
+    }
     let hasAlias = aliases.contains(ArraySlice(anchor.map { UInt8($0.value) }))
     if endsWord == false || !hasAlias {
       throw text.flaw(

@@ -14,6 +14,7 @@ package enum TextFile {
   /// - Returns: nil for invalid UTF-16.
   package static func decoded(_ bytes: [UInt8]) -> [UInt8]? {
     guard isUTF16(bytes) else { return Array(withoutMark(bytes[...])) }
+    guard bytes.count.isMultiple(of: 2) else { return nil }
     return String(bytes: bytes, encoding: .utf16).map { Array($0.utf8) }
   }
 

@@ -40,7 +40,8 @@ extension Plan {
       }
       if let loss = stopRenewingLeases(of: writer) {
         throw ShellError(
-          loss, cause: progressText(of: writer, done), remedy: "import them from a machine that is closer to the cluster")
+          loss, cause: progressText(of: writer, done),
+          remedy: "import them from a machine that is closer to the cluster")
       }
 
       // Report no revisions for an atomic script or a dry run, which has written nothing yet.

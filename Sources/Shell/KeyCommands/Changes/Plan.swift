@@ -118,7 +118,8 @@ struct Plan: Sendable {
       after: "these keys \(verb) written without a lease, because their lease expired or was revoked")
     show(summary.leftOut, after: "skipped")
     show(summary.leftWithLease, after: "skipped \(keyCount(summary.leftWithLease.count)) with a lease")
-    show(summary.leftWithEndedLease, after: "skipped \(keyCount(summary.leftWithEndedLease.count)) whose lease has ended")
+    show(
+      summary.leftWithEndedLease, after: "skipped \(keyCount(summary.leftWithEndedLease.count)) whose lease has ended")
   }
 
   // MARK: The question

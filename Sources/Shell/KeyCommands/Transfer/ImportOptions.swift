@@ -41,7 +41,8 @@ struct ImportOptions: CommandOptions {
   private func checkTarget(in arguments: some Arguments) throws(ShellError) {
     if arguments[GlobalFlags.salvage] {
       throw .badArguments(
-        "--prune and --salvage cannot be combined", cause: "keys that are missing from a damaged source would be deleted",
+        "--prune and --salvage cannot be combined",
+        cause: "keys that are missing from a damaged source would be deleted",
         remedy: "import without --prune", at: arguments.word(of: GlobalFlags.salvage))
     }
     let flagWords = Flag.list(KeyFileFlags.into, KeyFileFlags.strip).compactMap { arguments.word(of: $0) }
