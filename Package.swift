@@ -380,7 +380,7 @@ let package = Package(
           "etch", "EtcdServer", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellCore", "EtcdShell",
           "TestSupport", "ShellTestSupport",
         ]),
-      .testTarget(name: "ShellInputTests", dependencies: ["etch", "TestSupport"]),
+      .testTarget(name: "ShellInputTests", dependencies: ["etch", "ShellInput", "TestSupport"]),
       .testTarget(name: "ShellFlagsTests", dependencies: ["ShellLanguage", "ShellFlags", "ShellCore", "EtcdShell"]),
       .testTarget(
         name: "ConnectionsTests",

@@ -72,7 +72,9 @@ struct ManyLeasesTests {
     }
     let (output, errors) = try await CapturedSession(etcd).run("export /")
     #expect(output.lines().count == 4)
-    #expect(errors.hasSuffix("the leases of these keys have ended, so after an import they would never expire: /c\n"))
+    #expect(
+      errors.hasSuffix(
+        "the leases of these keys have ended, so `import` will need --allow-incomplete to skip them: /c\n"))
   }
 
   @Test("grant a lease only when its transaction is sent")
@@ -105,16 +107,13 @@ struct ManyLeasesTests {
     #expect(writer.stopRenewingLeases().first == ["/lost".data])
   }
 
-  @Test("warn if a lease ends during an import", arguments: [false, true])
-  func lostKeys(treatsWarningsAsErrors: Bool) async throws {
+  @Test("fail if a lease can't be renewed during an import")
+  func lostKeys() async throws {
     let file = folder.file("keys.ndjson")
     try await CapturedSession(try EtcdNode.boot()).run("put /lost 1 --ttl 1h\nexport / \(file)")
     let shell = CapturedSession(ShortLeases(base: try EtcdNode.boot(), ttl: 0))
-    if treatsWarningsAsErrors { try await shell.run(":set warnings-as-errors on") }
-    let result = try? await shell.run("import \(file)")
-    shell.session.console.flush()
-    #expect((result == nil) == treatsWarningsAsErrors)
-    #expect(shell.sink.errors.contains("could not be renewed in time: /lost"))
+    let error = await #expect(throws: (any Error).self) { try await shell.run("import \(file)") }
+    #expect(String(describing: error).contains("could not be renewed in time: /lost"))
   }
 
   /// Reports a short TTL for a new lease, so that renewals are due soon, although the lease lasts.

@@ -75,6 +75,9 @@ struct MirrorTests {
   private final class Stalling: EtcdWrapper {
     let base: any Etcd
     let stallsNext = Atomic(false)
+    /// True to apply that transaction at once, as if a failover had lost only its response.
+    let losesResponse = Atomic(false)
+    let deniesReads = Atomic(false)
     private let held = Mutex<TxnRequest?>(nil)
 
     init(_ base: any Etcd) { self.base = base }
@@ -82,8 +85,11 @@ struct MirrorTests {
     func call<Request: Message, Response: Message>(
       _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
     ) async throws(EtcdError) -> Response {
+      let reads = (request as? TxnRequest)?.success.map(\.requestRange) ?? [request as? RangeRequest ?? RangeRequest()]
+      if deniesReads.load(ordering: .relaxed), reads.contains(where: { $0.key == "a".data }) { throw .permissionDenied }
       if let txn = request as? TxnRequest, stallsNext.exchange(false, ordering: .relaxed) {
         held.withLock { $0 = txn }
+        if losesResponse.load(ordering: .relaxed) { _ = try await base.txn(txn) }
         throw .timeout
       }
       return try await base.call(rpc, request, at: endpoint)
@@ -166,35 +172,66 @@ struct MirrorTests {
     #expect(try await contents(destination) == contents(source))
   }
 
-  @Test(
-    "A late write is repaired, but another client's write stays",
-    arguments: [("1", "2"), ("1", nil), (nil, "2")] as [(String?, String?)])
-  func lateWrite(late: String?, newer: String?) async throws {
+  /// Starts a mirror, whose write of `late` to the key a times out, and is followed by `newer`. Nil is a deletion.
+  private func afterTimeout(
+    late: String?, newer: String?, isWriteOnly: Bool,
+    _ body: (Mirror, _ source: EtcdNode, _ destination: EtcdNode, Stalling) async throws -> Void
+  ) async throws {
     let (source, destination) = (try EtcdNode.boot(), try EtcdNode.boot())
     try await put(source, "a", "0")
     let member = Stalling(destination)
+    member.deniesReads.store(isWriteOnly, ordering: .relaxed)
     let mirror = Mirror(from: source, Data(), to: member, Data())
     let running = Task { try await mirror.run() }
     defer { running.cancel() }
     try await eventually { mirror.count == 1 }
-
     member.stallsNext.store(true, ordering: .relaxed)
     for value in [late, newer] {
       _ = try await source.txn(TxnRequest([value.map { .put("a", $0) } ?? .delete("a")]))
     }
     try await eventually { mirror.count == 3 }
-    let revision = destination.revision
-    #expect(try await mirror.repairLateWrites() == 0 && destination.revision == revision)
+    try await mirror.checkLateWrites(isLast: true)
+    try await body(mirror, source, destination, member)
+  }
 
-    try await put(destination, "a", "theirs")
-    #expect(try await mirror.repairLateWrites(isLast: true) == 0)
-    #expect(try await contents(destination)["a"] == "theirs")
+  @Test(
+    "A late write stops the mirror with an error that names its key",
+    arguments: [("1", "2"), ("1", nil), (nil, "2")] as [(String?, String?)], [false, true])
+  func lateWrite(values: (late: String?, newer: String?), isWriteOnly: Bool) async throws {
+    try await afterTimeout(late: values.late, newer: values.newer, isWriteOnly: isWriteOnly) {
+      mirror, _, copy, member in
+      try await member.recover()
+      let revision = copy.revision
+      let error = await #expect(throws: ShellError.self) { try await mirror.checkLateWrites(isLast: true) }
+      #expect(error?.message.hasSuffix("these keys: a") == true && copy.revision == revision)
+    }
+  }
 
-    try await member.recover()
-    try #require(try await contents(destination)["a"] == late)
-    #expect(try await mirror.repairLateWrites(isLast: true) == 1)
-    #expect(try await contents(destination)["a"] == newer)
-    #expect(mirror.count == 3)
+  @Test(
+    "Another client's value stays, and stops the mirror only if it could be the late write",
+    arguments: [("cutover", false, false), ("1", false, true), ("cutover", true, true)])
+  func otherClient(value: String, isWriteOnly: Bool, stops: Bool) async throws {
+    try await afterTimeout(late: "1", newer: "2", isWriteOnly: isWriteOnly) { mirror, _, destination, _ in
+      try await put(destination, "a", value)
+      let result: Void? = try? await mirror.checkLateWrites(isLast: true)
+      let stored = try await contents(destination)["a"]
+      #expect((result == nil) == stops && stored == value)
+    }
+  }
+
+  @Test("Deletions and further failovers don't look like a late write", arguments: [false, true])
+  func failovers(isWriteOnly: Bool) async throws {
+    try await afterTimeout(late: "1", newer: "2", isWriteOnly: isWriteOnly) { mirror, source, destination, member in
+      member.losesResponse.store(true, ordering: .relaxed)
+      for (index, operation) in [RequestOp.put("b", "1"), .delete("b"), .delete("a"), .put("a", "3")].enumerated() {
+        member.stallsNext.store(index != 1, ordering: .relaxed)
+        _ = try await source.txn(TxnRequest([operation]))
+        try await eventually { mirror.count == 4 + index }
+        try await mirror.checkLateWrites(isLast: true)
+      }
+      let copied = try await contents(destination)
+      #expect(copied == ["a": "3"])
+    }
   }
 
   @Test("A mirror stops if the destination has lost a batch that a retry skips")

@@ -40,28 +40,57 @@ struct RevertTests {
     await shell.session.end()
   }
 
-  @Test("The confirmation names the keys that will lose their lease")
+  @Test("The prompt asks before a key loses its lease")
   func lostLeaseInConfirmation() async throws {
     let prompt = try await AnsweredPrompt()
     try await prompt.type("let id = lease grant 600\nput lock 1 --lease $id\nlease revoke $id", answering: "y")
-    #expect(try await prompt.type("revert --prefix '' --rev 2").contains("their lease has ended: lock"))
+    #expect(try await prompt.type("revert lock@2").contains("will never expire"))
+    #expect(try await prompt.contents == [])
+    try await prompt.type("revert lock@2", answering: "y")
+    #expect(try await prompt.contents == ["lock=1"])
   }
 
-  @Test("A reverted key gets its lease back unless that has ended")
+  @Test("A single key gets its lease back, and becomes permanent only with --yes")
   func leases() async throws {
     let shell = CapturedSession(try EtcdNode.boot())
     let lease = try await shell.run("lease grant 600").output.split(separator: " ")[1]
-    try await shell.run("put a 1\nput a 1 --lease=\(lease)\nput b 1 --lease=\(lease)")
+    try await shell.run("put a 1\nput a 1 --lease=\(lease)\nput b 1 --lease=\(lease)\nput b 2\nrevert b@4")
     #expect(try await shell.run("diff a@2 a@3").output == "--- a@2\n+++ a@3 lease \(lease)\n")
-    try await shell.run("revert a@2")
-    try await shell.run("lease revoke \(lease)")
+    let detaching = await #expect(throws: ShellError.self) { try await shell.run("revert a@2") }
+    #expect(detaching?.message == "a would never expire")
+    try await shell.run("revert a@2 --yes\nlease revoke \(lease)")
+    let reviving = await #expect(throws: ShellError.self) { try await shell.run("revert b@4") }
+    #expect(reviving?.message == "b would never expire")
     #expect(try await shell.contents() == ["a": "1"])
-    #expect(try await shell.run("revert --prefix '' --rev 4").output == "1 key reverted to revision 4\n")
     #expect(
-      shell.sink.errors
+      try await shell.run("revert b@4 --yes").errors
         == "these keys were written without a lease, because their lease expired or was revoked: b\n")
     #expect(try await shell.contents() == ["a": "1", "b": "1"])
     #expect(try await shell.run("revert --prefix '' --rev 4").output == "nothing is different from revision 4\n")
+    await shell.session.end()
+  }
+
+  @Test("A revert of many keys leaves a held lock, and brings back no old one", arguments: ["", "--yes"])
+  func locks(flag: String) async throws {
+    let etcd = try EtcdNode.boot()
+    let shell = CapturedSession(etcd)
+    try await shell.run("put /app/port 1\nlet id = lease grant 600\nput /app/old 1 --lease $id\nlease revoke $id")
+    try await shell.run("put /app/port 2")
+    let holder = CapturedSession(etcd)
+    try await holder.run("lock /app/job &")
+    let held = try await shell.run("locks /app/job").output
+    try #require(held.contains("held"))
+
+    let (output, errors) = try await shell.run("revert --prefix /app/ --rev 3 \(flag)")
+    #expect(output == "1 key reverted to revision 3\n")
+    #expect(
+      errors.wholeMatch(of: /skipped 1 key with a lease: .app.job.\w+\nskipped 1 key whose lease has ended: .app.old\n/)
+        != nil)
+    #expect(try await shell.contents().filter { !$0.key.hasPrefix("/app/job/") } == ["/app/port": "1"])
+    #expect(
+      try await shell.run("locks /app/job").output.split(separator: ",")[..<3] == held.split(separator: ",")[..<3])
+    #expect(try await shell.run("revert --prefix /app/ --rev 3").output == "0 keys reverted to revision 3\n")
+    await holder.session.end()
     await shell.session.end()
   }
 

@@ -16,27 +16,51 @@ struct ImportIncompleteFileTests {
     return folder.file(name)
   }
 
-  @Test("An export of no keys leaves a file with content as it is")
-  func emptyExport() async throws {
-    let good = try file("good", "precious")
-    #expect(try await Aftermath("export /APP/ \(good)").errors.contains("Error: "))
-    #expect(try String(contentsOfFile: good, encoding: .utf8) == "precious")
-    #expect(try await Aftermath("export /APP/ \(good) --allow-empty").errors == "")
-    #expect(try await Aftermath("export /APP/ \(good)").errors == "warning: no key begins with /APP/\n")
+  @Test(
+    "An export of no keys needs --allow-empty, even over an earlier export of the prefix",
+    arguments: ["%good", "> %good", "%new", "", "%new --format folder", "%good --dry-run"], [false, true])
+  func emptyExport(target: String, isTyped: Bool) async throws {
+    let earlier = #"{"key":"/gone/a","value":"1"}"# + "\n"
+    _ = try file("good", earlier)
+    let target = target.replacing("%", with: folder.path + "/")
+    let refused = try await Aftermath("export /gone/ \(target)", isTyped: isTyped)
+    #expect(refused.errors.hasPrefix("Error: no key begins with /gone/") && refused.output == "")
+    #expect(
+      try folder.read("good") == earlier && FileManager.default.contentsOfDirectory(atPath: folder.path) == ["good"])
+    #expect(try await !Aftermath("export /gone/ --allow-empty \(target)", isTyped: isTyped).errors.contains("Error"))
+    #expect(try folder.read("good") == (target.hasSuffix("good") ? "" : earlier))
+  }
+
+  @Test("An export to a file with the extension of another format needs --format", arguments: ["env", "yaml", "yml"])
+  func misleadingExtension(ending: String) async throws {
+    let path = try file("a.\(ending)", "edited")
+    #expect(try await Aftermath("export /app/ \(path)").errors.contains("Error: "))
+    #expect(try folder.read("a.\(ending)") == "edited")
+    #expect(try await Aftermath("export /app/ \(path) --format ndjson\nimport \(path)").errors == "")
+    #expect(try await Aftermath("export /app/ \(path).properties").errors.hasPrefix("note: "))
   }
 
   @Test(
-    "Strict mode refuses an incomplete import before it writes, and other scripts are warned",
+    "An incomplete import is refused before it writes, unless --allow-incomplete is given",
     arguments: [
-      ("a.yaml", "", ""), ("a.csv", "key,value,ttl\n/n,1,60\n", ""), ("a.env", "/n=1\n", "/n /typo"),
+      ("a.yaml", "", ""), ("a.env", "/n=1\n", "/n /typo"), ("a.env", "/n=1\n/m=\0\0", ""),
       ("a.json", #"{"kvs":[{"key":"L24=","value":"MQ=="}],"more":true,"count":3}"#, ""),
     ])
   func gaps(name: String, text: String, names: String) async throws {
     let line = "import \(try file(name, text)) \(names)"
-    let refused = try await Aftermath(":set strict on\n" + line)
+    let refused = try await Aftermath(line)
     #expect(refused.errors.hasPrefix("Error: ") && refused.keys == Aftermath.untouched)
-    let warned = try await Aftermath(line)
+    let warned = try await Aftermath(line + " --allow-incomplete")
     #expect(warned.errors.hasPrefix("warning: ") && !warned.errors.contains("Error: "))
+    #expect(warned.keys.contains("/n=1") == !text.isEmpty)
+  }
+
+  @Test("Only strict mode refuses a column for TTLs")
+  func ttlColumn() async throws {
+    let line = "import \(try file("a.csv", "key,value,ttl\n/n,1,60\n"))"
+    #expect(try await Aftermath(":set strict on\n" + line).keys == Aftermath.untouched)
+    let warned = try await Aftermath(line)
+    #expect(warned.errors.hasPrefix("warning: ") && warned.keys.hasSuffix("/n=1"))
     #expect(try await Aftermath(":set strict on\n\(line) --allow-incomplete") == warned)
   }
 
@@ -49,7 +73,7 @@ struct ImportIncompleteFileTests {
     }
     var text = ""
     await #expect(throws: (any Error).self) {
-      try await pages.stream(marksTruncation: true) { lines, _ in
+      try await pages.stream(marksTruncation: true) { lines in
         text += String(decoding: lines, as: UTF8.self)
         let revision = try await etcd.put(.init("/0", "2")).header.revision
         _ = try await etcd.compact(.with { $0.revision = revision })
@@ -63,7 +87,7 @@ struct ImportIncompleteFileTests {
   func directory() async throws {
     let (map, records) = (try file("m.yaml", "x: 1\n/y: 2\n"), try file("r", #"{"key":"z","value":"3"}"#))
     let after = try await Aftermath("del --prefix ''\ncd /p\nimport \(map)\nimport \(records)")
-    #expect(after.keys == "/p/x=1 /y=2 z=3")
+    #expect(after.keys == "/p/x=1 /y=2 z=3" && after.errors == "")
   }
 
   @Test("A value that is too large is named, first in a warning and then in the error")

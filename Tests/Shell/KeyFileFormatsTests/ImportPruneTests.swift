@@ -111,12 +111,51 @@ struct ImportPruneTests {
       ("a: 9", "", "needs a target"), ("a: 9", "--into ''", "needs a target"),
       ("a: 9", "--into /", "keys in every directory"),
       ("a: 9", "--into /app/$none", "a variable is empty"),
-      ("a: 9", "--into /app --allow-incomplete", "cannot be combined"),
+      ("a=2\0\n", "--into /app --allow-incomplete", "a zero byte"), ("a: 5", "--into /app", "not end with a newline"),
+      (#"{"key":"/app/a","value":"9"}"#, "/app", "not end with a newline"),
     ])
   func refusals(text: String, flags: String, reason: String) async throws {
     let refused = try await after("let none = echo ''\nimport %f \(flags) --prune", ["f": text])
     #expect(refused.keys == Aftermath.untouched && refused.errors.contains(reason), "\(refused)")
     #expect(refused.errors.contains("Error: "))
+  }
+
+  @Test(
+    "A source without a final newline may prune if it is closed, deletes nothing, or is declared complete",
+    arguments: [
+      (#"{"a": 5}"#, ""), (#"[{"key": "a", "value": "5"}]"#, ""), ("a: 5\nb: 1", ""), ("a: 5", "--allow-incomplete"),
+    ])
+  func withoutNewline(text: String, flags: String) async throws {
+    let pruned = try await after("import %f --into /app --prune \(flags)", ["f": text])
+    #expect(pruned.keys.contains("/app/a=5") && !pruned.errors.contains("Error"), "\(pruned)")
+  }
+
+  @Test("Unattended, --prune deletes more than half of the keys only with --max-delete")
+  func defaultLimit() async throws {
+    let (put, flags) = ("put /app/c 1\n", "%f --into /app --prune")
+    for line in ["import \(flags)", "import \(flags) --yes", "import \(flags) --allow-empty"] {
+      let refused = try await after(put + line, ["f": "a: 5\n"], isTyped: line.hasSuffix("--yes"))
+      #expect(refused.errors.contains("Error: --prune would delete 2 of 3 keys") && refused.keys.contains("a=2 /app/b"))
+    }
+    let pruned = "/app=0 /app/a=5 /apple=1"
+    #expect(try await after(put + "import \(flags) --max-delete 2").keys == pruned)
+    #expect(try await after(put + "import \(flags)", isTyped: true).keys == pruned)
+    let changes = "~ /app/a\n- /app/b\n- /app/c\n"
+    let diff = try await after(put + "diff --keys-only --with \(flags)")
+    #expect(diff.output.hasSuffix(changes) && !diff.errors.contains("Error"))
+    let dryRun = try await after(put + "import \(flags) --dry-run")
+    #expect(dryRun.output.hasSuffix(changes) && dryRun.errors.contains("Error: the import would be refused"))
+    // Exactly half, and a single key that is renamed.
+    #expect(try await after(put + "put /app/d 1\nimport \(flags)", ["f": "a: 5\nb: 1\n"]).errors.hasPrefix("deleted"))
+    #expect(try await after("del /app/b\nimport \(flags)", ["f": "z: 1\n"]).errors == "deleted: /app/a\n")
+  }
+
+  @Test("Unattended, an export deletes more than half of a folder's files only with --max-delete")
+  func defaultLimitForFiles() async throws {
+    let line = "export /app/ %d --strip /app --format folder --prune"
+    let refused = try await after(line, ["d/a": "0", "d/x": "1", "d/y": "1"])
+    #expect(try refused.errors.contains("would delete 2 of 3 files") && folder.read("d/a") + folder.read("d/x") == "01")
+    #expect(try await after(line + " --max-delete 2").errors == "deleted files: x y\n")
   }
 
   @Test("A pipe that says nothing is not an empty source", arguments: [("", 3), ("{}", 0)])
@@ -149,11 +188,18 @@ struct ImportPruneTests {
     #expect(try await after("cd /app\nimport %f --into '' --prune", ["f": "a: 2"]).errors.contains("--into is empty"))
   }
 
-  @Test("A git conflict markers and an empty subfolder are warned of")
-  func doubtfulFolder() async throws {
+  @Test("An empty subfolder is warned of")
+  func emptySubfolder() async throws {
     try FileManager.default.createDirectory(atPath: folder.file("d/sub"), withIntermediateDirectories: true)
-    let errors = try await after("import %d --into /d", ["d/a": "<<<<<<< HEAD\n1\n=======\n"]).errors
-    #expect(errors.contains("git conflict markers") && errors.contains("sub/ in %d is empty"))
+    #expect(try await after("import %d --into /d", ["d/a": "1"]).errors.contains("sub/ in %d is empty"))
+  }
+
+  @Test("A file with Git's conflict markers is neither imported nor exported")
+  func conflictMarkers() async throws {
+    let refused = try await after("import %d --into /app", ["d/a": "<<<<<<< HEAD\n1\n=======\n"])
+    #expect(refused.errors.contains("Git conflict marker") && refused.keys == Aftermath.untouched)
+    let export = try await after("put /app/a '<<<<<<< HEAD'\nexport /app/ %e --strip /app --format folder")
+    #expect(export.errors.hasPrefix("Error: the value of /app/a contains a Git conflict marker"))
   }
 
   @Test("--allow-empty empties the target")
@@ -203,6 +249,16 @@ struct ImportPruneTests {
     #expect(await CapturedSession(etcd).run(.init(name: "-", text: text)) == 0)
     #expect(try await Program.run("sh", ["-c", #". "$0"; printf %s "$A""#, folder.file("f")]).text == value)
     #expect(try await after("put '/e/a;b' 1\nexport /e/ --strip /e --format env").errors.contains("cannot be a name"))
+  }
+
+  @Test("Values that dotenv libraries misread get a note, and import unchanged", arguments: ["it's $5", #"C:\dir\"#])
+  func dotenvLibraries(value: String) async throws {
+    let etcd = try EtcdNode.boot()
+    _ = try await etcd.put(.init("/e/A", value))
+    let path = folder.file("f.env")
+    let result = try await CapturedSession(etcd).run(
+      "export /e/ \(path) --strip /e --format env\nimport \(path) --into /e")
+    #expect(result.errors.contains("dotenv libraries") && result.output.hasSuffix("1 the same already\n"))
   }
 
   @Test("A folder's hidden files are no keys, and a single line loses its line end")

@@ -80,7 +80,7 @@ struct KeyFileFormatTests {
     arguments: [
       ("a.yaml", "a: [1.10, 007, b, {c: true}]", #"[1.10,"007","b",{"c":true}]"#, "lists are stored as JSON"),
       ("a.yaml", "a: ~", "~", "stored as the text ~"),
-      ("a.env", "a=1\na=2", "2", "the last value is used"), ("a.env", "a=b #c", "b", "starts a comment"),
+      ("a.env", "a=1\na=2", "2", "the last value is used"),
       ("a.env", "a=${HOME}", "${HOME}", "without expanding"), ("a.env", #"a="C:\new""#, "C:\new", "read as an escape"),
       ("a.csv", "Settings\nkey,value\na,1", "1", "is above the header"),
       ("a.csv", "key,value,ttl\na,1,30", "1", "unknown column"),
@@ -88,10 +88,8 @@ struct KeyFileFormatTests {
       ("a", #"{"key":"a","value":{"b": 1},"owner":"c"}"#, #"{"b":1}"#, "unknown field"),
       ("a", #"[{"key":"a","flags":7,"value":"MQ=="}]"#, "1", "Consul flags"),
       ("a", #"{"kvs":[{"key":"YQ==","value":"MQ==","lease":"0"}],"more":true,"count":"3"}"#, "1", "only 1 of 3 keys"),
-      ("a.yaml", "a: #ff0000", "", "treats as a comment"), ("a.yaml", "a: &Passw0rd", "", "treats as an anchor"),
-      ("a.yaml", "a: &Pass word", "word", "treats as an anchor"), ("a.env", "a=`b c`", "b c", "not run as a command"),
+      ("a.env", "a=`b c`", "b c", "not run as a command"),
       ("a.env", "a=1 b=2", "1 b=2", "has two assignments"), ("a.env", #"a=b\:c"#, #"b\:c"#, "--format properties"),
-      ("a.properties", #"a=C:\dir"#, "C:dir", "a backslash that will be dropped"),
       ("a.json", #"{"key":"a","value":"b"}"#, "b", "'key' and 'value', pass --format json"),
       ("a.properties", "a='b'", "'b'", "the quotes will be stored too"),
       ("a.json", #"{"/skydns/www": {"host": "h"}}"#, "h", "--depth 1 to store it"),
@@ -131,10 +129,63 @@ struct KeyFileFormatTests {
       ("a", #"{"Header":{"revision":2},"Events":[{"kv":{"key":"L2E="}}]}"#, "a list of changes"),
       ("a", #"{"header":{"revision":5},"succeeded":true,"responses":[]}"#, "the output of `txn`"),
       ("a", #"{"header":{"revision":5},"deleted":1}"#, "FILE has no keys"),
+      ("a.yaml", "a: #ff0000", "begins with #"), ("a.yaml", "a: &Passw0rd", "begins with &"),
+      ("a.yaml", "a: &Pass word", "begins with &"), ("a.properties", #"a=C:\dir"#, "a backslash that Java drops"),
+      ("a.yaml", "db:\n\u{a0}\u{a0}host: a", "line 2 of FILE has the invisible character U+00A0 (no-break space)"),
+      ("a.yaml", "a: 1\n\u{a0}# b\nc: 2", "line 2 of FILE has the invisible character U+00A0"),
+      ("a.yaml", "a: [{b\u{200b}: 1}]", "U+200B"), ("a.env", "A\u{a0}=1", "U+00A0"), ("a.env", "\u{a0}# a", "U+00A0"),
+      ("a.env", "export\u{a0}A=1", "U+00A0"), ("a.properties", "\u{200e}a=1", "U+200E"),
+      ("a.csv", "key,value\na\u{2060},1", "U+2060"), ("a.env", #"A='it\'s'"#, "text after a closing quote"),
+      ("a.env", #"A=$'x\ny'"#, "has $'…'"), ("a.env", #"B=a\ b"#, "a backslash before a space"),
+      ("a.env", "export C=1;", "a final semicolon"), ("a", #"{"Key":"/a","Value":"1"}"#, "could be a key-value record"),
+      ("a", #"{"kvs":[{"key":"/app/db/port","create_revision":2,"value":"5432"}]}"#, "a path instead of Base64"),
+      ("a", #"{"key":"app/port","create_revision":2,"value":"5432"}"#, "a path instead of Base64"),
+      (
+        "a", #"{"key":"L2E=","create_revision":2}"# + "\n" + #"{"key":"L2I=","create_revision":3}"#,
+        "line 1 of FILE has no value"
+      ),
     ])
   func errors(name: String, text: String, message: String) async throws {
     let result = try await imported(text.utf8, named: name)
     #expect(result.error.contains(message) && result.keys == [:], "\(result)")
+  }
+
+  @Test(
+    "These files are read as they were meant, without a message",
+    arguments: [
+      ("a.env", "\u{feff}a=1\n\u{feff}# c\n\u{feff}b=2 # d\n", ["a": "1", "b": "2"]),
+      ("a.properties", "a=1\n\u{feff}# c\n\u{feff}b=2\n", ["a": "1", "b": "2"]),
+      ("a.yaml", "a: 1\n\u{feff}# c\n\u{feff}b: 2\n", ["a": "1", "b": "2"]),
+      ("a.csv", "key,value\na,1\n\u{feff}b,2\n", ["a": "1", "b": "2"]),
+      ("a.json", #"{"key":"a","value":"1"}"# + "\n\u{feff}" + #"{"key":"b","value":"2"}"#, ["a": "1", "b": "2"]),
+      ("a.yaml", "'\u{a0}a': 1\nb\u{a0}c: 2\n❤️: 3\n", ["\u{a0}a": "1", "b\u{a0}c": "2", "❤️": "3"]),
+      ("a.env", "'\u{a0}a'=1\n", ["\u{a0}a": "1"]), ("a.properties", #"\u00a0a=1"#, ["\u{a0}a": "1"]),
+      ("a.csv", "key,value\n\"a\u{200b}\",1\n", ["a\u{200b}": "1"]),
+      ("a.csv", "key,value\na,\"b\r\nc\nd\"\ne,f\r\n", ["a": "b\r\nc\nd", "e": "f"]),
+      ("a.env", #"A='it'\''s'"# + "\nB=jdbc:x;\n" + #"C='C:\dir\'"#, ["A": "it's", "B": "jdbc:x;", "C": #"C:\dir\"#]),
+      ("a.yaml", "a: '#f'\nb: &x 1\nc: *x\nd: # e\n", ["a": "#f", "b": "1", "c": "1", "d": ""]),
+      ("a.json", "{\n  \"Key\": \"a\",\n  \"Value\": \"b\"\n}\n", ["Key": "a", "Value": "b"]),
+      (
+        "a", #"{"key":"L2E=","create_revision":2}"# + "\n" + #"{"key":"L2I=","create_revision":3,"value":"MQ=="}"#,
+        ["/a": "", "/b": "1"]
+      ),
+      (
+        "a", #"{"kvs":[{"key":"YQ==","value":"MQ=="},{"key":"/w0K","value":"Mg=="}]}"#, ["a": "1", "\u{fffd}\r\n": "2"]
+      ),
+    ])
+  func ordinaryFiles(name: String, text: String, keys: [String: String]) async throws {
+    let result = try await imported(text.utf8, named: name)
+    #expect(result.keys == keys && result.warnings == "", "\(result)")
+  }
+
+  @Test("Only properties are read as ISO 8859-1, and only if they aren't UTF-8")
+  func latin1() async throws {
+    let text = "# Größe\ncity=Köln\n"
+    let latin1 = text.unicodeScalars.map { UInt8($0.value) }
+    for bytes in [latin1, Array(text.utf8)] {
+      #expect(try await imported(bytes, named: "a.properties").keys == ["city": "Köln"])
+    }
+    #expect(try await imported(latin1, named: "a.env").error == "line 1 of FILE is not in UTF-8")
   }
 
   @Test("Properties are read as Java reads them")
@@ -183,7 +234,7 @@ struct KeyFileFormatTests {
     let pieces =
       [
         "a", "/", " ", "\n", "\r", "\t", ":", "#", "-", "---", "...", "'", "\"", "\\", "no", "~", "1.10", "<<", "{",
-        "*", "\0", "é",
+        "*", "&", "\0", "é", "\u{a0}", "\u{200b}",
         "e\u{301}", "😀", "\u{85}", "\u{2028}", "\u{feff}", "\u{7f}", String(repeating: "long ", count: 30),
       ].map { Data($0.utf8) } + (format == "yaml" ? [Data([0xff])] : [])
     func bytes(_ count: ClosedRange<Int>) -> Data {

@@ -65,8 +65,10 @@ import Testing
     func receivedEnd() {}
   }
 
-  @Test("A mirror repairs what a late write has undone, even as a user who may only write")
-  func lateWrite() async throws {
+  @Test(
+    "A mirror names the keys that a late write has undone, even as a user who may only write",
+    arguments: [nil, SIGTERM])
+  func lateWrite(signal: Int32?) async throws {
     let (source, destination) = (try await RealEtcd.start(), try await RealEtcd.start())
     let setup = """
       user add root:secret
@@ -99,8 +101,9 @@ import Testing
     _ = try await writer.txn(TxnRequest([.put("/a", "2"), .delete("/b"), .put("/c", "2")]))
     try await awaitCopy("/a\n2\n/c\n2\n")
     try await member.recover()
-    try await awaitCopy("/a\n2\n/c\n2\n")
-    _ = try mirror.end(by: SIGTERM)
+    let ending = try mirror.end(by: signal)
+    #expect(ending.status == 1 && ending.errorText.contains("these keys: /a /b /c\n"), "\(ending)")
+    try await awaitCopy("/a\n1\n/b\n1\n")
     await listener.shutDown(within: .zero)
   }
 }
