@@ -95,7 +95,7 @@ struct EnvFile {
     let typed = String(decoding: value, as: UTF8.self)
     let shellSyntax = [
       ("$'…'", typed.hasPrefix("$'") && typed.hasSuffix("'")),
-      ("a backslash before a space", typed.contains(/\\ /)),
+      ("a backslash before a space", typed.contains(#"\ "#)),
       ("a final semicolon", isExported && typed.hasSuffix(";")),
     ]
     if let (syntax, _) = shellSyntax.first(where: \.1) {
@@ -144,7 +144,8 @@ struct EnvFile {
       let hasEscapedQuote = quote == UInt8(ascii: "'") && value.last == UInt8(ascii: "\\")
       throw text.flaw(
         "has text after a closing quote", cause: line > startLine ? "the quote was opened on line \(startLine)" : nil,
-        remedy: hasEscapedQuote ? "a backslash escapes nothing in single quotes, so use double quotes" : nil, line: line)
+        remedy: hasEscapedQuote ? "a backslash escapes nothing in single quotes, so use double quotes" : nil, line: line
+      )
     }
     return value
   }

@@ -23,7 +23,9 @@ struct ImportLeaseTests {
       + #"{"key":"/k/lock","value":"1",\#(revisions),"lease":"7744a2e57d1c4044"}"# + "\n"
   }
 
-  private func lock(on etcd: any Etcd) async throws -> KeyValue? { try await etcd.pair("/k/lock".data).kv }
+  private func lock(on etcd: any Etcd) async throws -> KeyValue? {
+    try await etcd.range(RangeRequest(KeyRange(key: "/k/lock".data))).kvs.first
+  }
 
   @Test("A key whose lease can't be granted again becomes permanent only with --yes", arguments: ["", "/k --prune"])
   func leaseWithoutTTL(flags: String) async throws {
