@@ -32,7 +32,7 @@ struct YAMLScalar {
   /// Creates the key of a map. An invisible character at its edge gets quotes, which show that it is intended.
   init(key: UnsafeBufferPointer<UInt8>) {
     self.init(text: key)
-    if style != .binary, TextFile.invisibleEdge(of: key) != nil { style = .doubleQuoted }
+    if style == .plain || style == .singleQuoted, TextFile.invisibleEdge(of: key) != nil { style = .doubleQuoted }
   }
 
   private mutating func chooseStyle(isText: Bool) {

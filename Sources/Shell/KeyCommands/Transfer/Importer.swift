@@ -84,7 +84,7 @@ struct Importer {
           return try await prune(targets, to: &keys, take)
         }
         var puts = PutPlanner(for: invocation, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
-        try await puts.checkLeases(of: keys.leasedWithoutTTL, leaseTTLs: [:])
+        var leasedWithoutTTL = keys.leasedWithoutTTL
         // Look up unsorted keys at one revision, so as not to read the import's own writes. Don't do so for a pipe,
         // which may deliver a key long after its stored value has changed.
         var lookup = KeyLookup(on: invocation.etcd, at: revision, keepsRevision: !isPipe && !keys.isAscending)
@@ -93,6 +93,8 @@ struct Importer {
           try await lookup.prefetch(group.pages.flatMap { $0.keys.map(\.key) })
           for (page, leaseTTLs) in group.pages {
             let stored = try await lookup.pairs(of: page.map(\.key))
+            // Check these before the first write, but after the first read, which shows whether the server is kine.
+            try await puts.checkLeases(of: exchange(&leasedWithoutTTL, with: []), leaseTTLs: [:])
             try await puts.checkLeases(of: page, leaseTTLs: leaseTTLs)
             for kv in keys.isAscending ? page : Self.withRepetitionsLast(page) {
               try await take(try await puts.step(to: kv, replacing: stored[kv.key], leaseTTLs: leaseTTLs))
