@@ -77,18 +77,17 @@ struct RevertTests {
     try await shell.run("put /app/port 1\nlet id = lease grant 600\nput /app/old 1 --lease $id\nlease revoke $id")
     try await shell.run("put /app/port 2")
     let holder = CapturedSession(etcd)
-    try await holder.run("lock /app/job &")
-    let held = try await shell.run("locks /app/job").output
-    try #require(held.contains("held"))
+    try await holder.run("lock /app/job --ttl 600 &")
+    let lock = try #require(try await RestoredKey.all(on: etcd).first { $0.key.starts(with: "/app/job/".utf8) })
 
     let (output, errors) = try await shell.run("revert --prefix /app/ --rev 3 \(flag)")
     #expect(output == "1 key reverted to revision 3\n")
     #expect(
       errors.wholeMatch(of: /skipped 1 key with a lease: .app.job.\w+\nskipped 1 key whose lease has ended: .app.old\n/)
         != nil)
-    #expect(try await shell.contents().filter { !$0.key.hasPrefix("/app/job/") } == ["/app/port": "1"])
-    #expect(
-      try await shell.run("locks /app/job").output.split(separator: ",")[..<3] == held.split(separator: ",")[..<3])
+    let stored = try await RestoredKey.all(on: etcd)
+    #expect(stored.count == 2 && stored.first == lock && stored.last?.value == "1".data)
+    await #expect(throws: (any Error).self) { try await shell.run("lock /app/job --timeout 0 -- true") }
     #expect(try await shell.run("revert --prefix /app/ --rev 3").output == "0 keys reverted to revision 3\n")
     await holder.session.end()
     await shell.session.end()

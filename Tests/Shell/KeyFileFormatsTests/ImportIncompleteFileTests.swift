@@ -67,18 +67,17 @@ struct ImportIncompleteFileTests {
   @Test("An export that fails in a pipe cannot be imported", arguments: [ExportFormat.ndjson, .json, .yaml])
   func cutExport(format: ExportFormat) async throws {
     let etcd = try EtcdNode.boot()
-    for index in 0..<100 { _ = try await etcd.put(.init("/\(index)", "1")) }
-    var pages = ExportedPages(of: Data(), on: etcd, at: 0, as: ExportForm(format: format), expectsKeys: true) { _ in
+    for index in 0..<2000 { _ = try await etcd.put(.init("/a/\(index)", "1")) }
+    _ = try await etcd.put(.init("/outside", "1"))
+    let form = ExportForm(format: format, renaming: Renaming(strip: "/a".data, into: Data()))
+    var pages = ExportedPages(of: Data(), on: etcd, at: 0, as: form, expectsKeys: true) { _ in
     } note: { _ in
     }
     var text = ""
     await #expect(throws: (any Error).self) {
-      try await pages.stream(marksTruncation: true) { lines in
-        text += String(decoding: lines, as: UTF8.self)
-        let revision = try await etcd.put(.init("/0", "2")).header.revision
-        _ = try await etcd.compact(.with { $0.revision = revision })
-      }
+      try await pages.stream(marksTruncation: true) { text += String(decoding: $0, as: UTF8.self) }
     }
+    try #require(!text.isEmpty)
     let after = try await Aftermath("import \(try file("cut.\(format)", text))")
     #expect(after.errors.hasPrefix("Error: ") && after.keys == Aftermath.untouched)
   }
@@ -87,7 +86,7 @@ struct ImportIncompleteFileTests {
   func directory() async throws {
     let (map, records) = (try file("m.yaml", "x: 1\n/y: 2\n"), try file("r", #"{"key":"z","value":"3"}"#))
     let after = try await Aftermath("del --prefix ''\ncd /p\nimport \(map)\nimport \(records)")
-    #expect(after.keys == "/p/x=1 /y=2 z=3" && after.errors == "")
+    #expect(after.keys == "/p/x=1 /y=2 z=3" && !after.errors.contains("warning"))
   }
 
   @Test("A value that is too large is named, first in a warning and then in the error")

@@ -106,7 +106,7 @@ struct ImportLeaseTests {
       case let txn as TxnRequest where txn.success.count == 1 && !txn.success[0].requestPut.key.isEmpty:
         leases.withLock { $0.append(txn.success[0].requestPut.lease) }
         return TxnResponse.with { $0.succeeded = true } as! Response
-      default: throw EtcdError(.unimplemented, "this request is not supported")
+      default: throw EtcdError(.invalidArgument, "etcdserver: unsupported operations in txn request")
       }
     }
   }

@@ -60,7 +60,7 @@ struct ImportPruneTests {
   @Test("A value that the server refuses fails the import before anything is written")
   func largeValue() async throws {
     let refused = try await after(
-      "import %f.env --into /app --prune", ["f.env": "a=5\nz=" + String(repeating: "x", count: 1_600_000)])
+      "import %f.env --into /app --prune", ["f.env": "a=5\nz=" + String(repeating: "x", count: 1_600_000) + "\n"])
     #expect(refused.keys == Aftermath.untouched)
     #expect(refused.errors.contains("etcdserver: request is too large: /app/z has 1600000 bytes"))
   }
@@ -80,7 +80,7 @@ struct ImportPruneTests {
   @Test("The key of a hidden file is left alone")
   func hidden() async throws {
     let pruned = try await after(
-      "put /app/.h 1\nput /app/.d/x 1\nput /app/.hx 1\nimport %d --into /app --prune",
+      "put /app/.h 1\nput /app/.d/x 1\nput /app/.hx 1\nimport %d --into /app --prune --max-delete 2",
       ["d/a": "2", "d/.h": "2", "d/.d/y": "2"])
     #expect(pruned.keys == "/app=0 /app/.d/x=1 /app/.h=1 /app/a=2 /apple=1")
   }
@@ -199,7 +199,7 @@ struct ImportPruneTests {
     let refused = try await after("import %d --into /app", ["d/a": "<<<<<<< HEAD\n1\n=======\n"])
     #expect(refused.errors.contains("Git conflict marker") && refused.keys == Aftermath.untouched)
     let export = try await after("put /app/a '<<<<<<< HEAD'\nexport /app/ %e --strip /app --format folder")
-    #expect(export.errors.hasPrefix("Error: the value of /app/a contains a Git conflict marker"))
+    #expect(export.errors.hasPrefix("Error: the value of a contains a Git conflict marker"))
   }
 
   @Test("--allow-empty empties the target")

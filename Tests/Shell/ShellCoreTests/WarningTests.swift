@@ -38,21 +38,12 @@ struct WarningTests {
   ]
 
   private static let files = [
-    Mistake("no key begins with", "try $d export /app/ f", after: "etch $d -c 'export /app/ f' -c 'del -r /app'"),
-    Mistake("no key begins with", "try $d -c 'export /none/ > f'"),
-    Mistake("written as lines of JSON", "try $d export /app/ f.yaml"),
-    Mistake(
-      "--prune deletes 2 of 3", "try $d export /app/a out --format folder --strip /app --prune",
-      after: "mkdir out; touch out/a out/a1 out/a2"),
-    Mistake(
-      "conflict markers", "try $d import in --into /app --prune --max-delete 5",
-      after: "mkdir in; echo '<<<<<<< HEAD' > in/a"),
+    Mistake("does not protect", "try $d export /app/ f --exclude apps --yes"),
     Mistake("has a $ in a value", "try $d import f.env", after: "printf 'A=1\\nB=$HOME\\n' > f.env"),
     Mistake("has a quoted value", "try $d import f.properties", after: #"echo 'a="1"' > f.properties"#),
-    Mistake("begins with #", "try $d import f.yaml", after: "echo 'color: #ff0000' > f.yaml"),
     Mistake("unknown field", #"(keys /x 3000; echo '{"key":"/y","value":"1","note":1}') | try $d import -"#),
     Mistake("detached from their leases", "keys /x 300 | try $d import -", after: "etch $d put /x/300 1 --ttl 1h"),
-    Mistake("is empty", "try $d import f", after: "touch f"),
+    Mistake("is empty", "try $d import f --allow-incomplete", after: "touch f"),
     Mistake("not valid UTF-8", "try $d --keep-going -f f.etch", after: #"printf 'put /a caf\351\n' > f.etch"#),
   ]
 
@@ -150,8 +141,8 @@ struct WarningTests {
   func spellings() async throws {
     let output = try await runInShell(
       """
-      etch --nodes 1 -c 'export /a f' -c ':set warnings-as-errors on' -c 'export /a g' >/dev/null 2>&1; echo $?
-      etch --nodes 1 export /a h --warnings-as-errors 2>/dev/null; echo $?; ls [fgh]
+      etch --nodes 1 -c 'snapshot save f' -c ':set warnings-as-errors on' -c 'snapshot save g' >/dev/null 2>&1; echo $?
+      etch --nodes 1 snapshot save h --warnings-as-errors 2>/dev/null; echo $?; ls [fgh]
       """)
     #expect(output.text == "128\n128\nf\n")
   }

@@ -65,7 +65,7 @@ final class LibYAMLWriter {
       || bytes.first == 0x09 || bytes.first == 0x0a || bytes.suffix(2) == [0x0a, 0x0a]
     if needsEscapes || Self.looksLikeOtherType(text) { return scalar(bytes, YAML_DOUBLE_QUOTED_SCALAR_STYLE) }
     let hasInvisibleEdge = text.unicodeScalars.first == "\u{a0}" || text.unicodeScalars.last == "\u{a0}"
-    if isKey, hasInvisibleEdge { return scalar(bytes, YAML_DOUBLE_QUOTED_SCALAR_STYLE) }
+    if isKey, hasInvisibleEdge, !bytes.contains(0x0a) { return scalar(bytes, YAML_DOUBLE_QUOTED_SCALAR_STYLE) }
     scalar(bytes, bytes.contains(0x0a) ? YAML_LITERAL_SCALAR_STYLE : YAML_PLAIN_SCALAR_STYLE)
   }
 

@@ -40,7 +40,7 @@ struct UnattendedGuardTests {
     (.stops, "etch export /app/ a.ndjson; job import a.ndjson --strip /app --into /prod --exclude /app/secrets"),
     (.passes, "job del --prefix /app/ --exclude secrets"),
     // A file that is cut off, or complete without a final newline.
-    (.stopsOnlyWithAll, "printf port=8 >a.env; job import a.env --into /app --prune"),
+    (.stopsOnlyWithAll, "printf port=8 >a.env; job import a.env --into /app --prune --exclude secrets"),
     (.stopsOnlyWithAll, #"echo 'dir=C:\temp\new' >a.properties; job import a.properties --into /app"#),
     (.stopsOnlyWithAll, #"echo 'msg=one\ttwo\nthree' >a.properties; job import a.properties --into /app"#),
     (.stopsOnlyWithAll, "echo 'etch put /seeded 1' >seed.sh; job --nodes 1 -c '!sh seed.sh'"),
