@@ -17,7 +17,8 @@ struct PlanTests {
   func secondWriter(line: String, key: String) async throws {
     let prompt = try await AnsweredPrompt(keys: ["/old/1", "/old/2", "/old/3"])
     _ = try await prompt.etcd.leaseGrant(.with { ($0.id, $0.ttl) = (7, 3600) })
-    try await prompt.type("txn if value(/old/1) = 1 then put /s/1 1 --lease 7 ; put /s/2 1 --lease 7")
+    let lease = line.hasPrefix("revert") ? "" : "--lease 7"  // `revert` would skip keys with a lease.
+    try await prompt.type("txn if value(/old/1) = 1 then put /s/1 1 \(lease) ; put /s/2 1 \(lease)")
     try #require(try await prompt.contents.count == 5)
     prompt.person.meanwhile.withLock {
       $0 = { [etcd = prompt.etcd] in

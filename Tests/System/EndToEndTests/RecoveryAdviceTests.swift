@@ -43,7 +43,7 @@ import Testing
     let file = folder.file("lost.ndjson")
     _ = try await etch("--replay", data, "--until", "2", "export", "/app/", file)
     #expect(try await etch("--nodes", "1", "-c", "import \(file)", "-c", "lease list").text.contains("found 1 lease"))
-    let preview = try await etch("--data-dir", data, "revert", "/app/lock@2", "--dry-run")
+    let preview = try await etch("--data-dir", data, "revert", "/app/lock@2", "--dry-run", "--yes")
     #expect(preview.errorText.contains("would be written without a lease"), "\(preview)")
   }
 }

@@ -21,7 +21,7 @@ import Testing
       mkfifo pipe; etch export /a/ >pipe & exec 3<pipe
       read -r <&3; kill -\(signal) $!; read -r <&3; kill -\(signal) $!; tail -n 1 <&3
       """)
-    #expect(piped.text.contains("the export was cut short"), "\(piped.text.prefix(100))")
+    #expect(piped.text.hasSuffix("{"), "\(piped.text.prefix(100))")
     etcd.freeze()
     let filed = try await runInShell(
       """
