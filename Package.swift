@@ -163,7 +163,9 @@ let package = Package(
       .target(
         name: "ShellTerminal",
         dependencies: ["Platform", "EtcdAPI", "LineEditing", "ShellLanguage", "ShellOutput", "Essentials"]),
-      .target(name: "ShellInput", dependencies: ["Platform", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal"]),
+      .target(
+        name: "ShellInput",
+        dependencies: ["Platform", "Documents", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal"]),
       .target(
         name: "ShellFlags",
         dependencies: [
@@ -378,7 +380,7 @@ let package = Package(
           "etch", "EtcdServer", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellCore", "EtcdShell",
           "TestSupport", "ShellTestSupport",
         ]),
-      .testTarget(name: "ShellInputTests", dependencies: ["etch", "TestSupport"]),
+      .testTarget(name: "ShellInputTests", dependencies: ["etch", "ShellInput", "TestSupport"]),
       .testTarget(name: "ShellFlagsTests", dependencies: ["ShellLanguage", "ShellFlags", "ShellCore", "EtcdShell"]),
       .testTarget(
         name: "ConnectionsTests",

@@ -25,6 +25,8 @@ package struct ChangeWriter: Sendable {
   /// The number of steps that were sent but got no response, and so may have been written.
   package private(set) var unknownCount = 0
   package private(set) var revisions: ClosedRange<Int64>?
+  /// The number of revisions that the confirmed transactions have created. A deletion that finds no key creates none.
+  package private(set) var createdRevisionCount = 0
   /// False to send steps in smaller batches on a slow link, even if they fit into one transaction.
   package var keepsStepsTogether = true
   /// True to let a large write exceed the timeout while its upload makes progress. Such a write can be cancelled with
@@ -86,7 +88,7 @@ package struct ChangeWriter: Sendable {
   package mutating func add(_ step: ChangeSet.Step) async throws {
     if let lease = step.lease {
       leases = leases ?? RestoredLeases(on: etcd)
-      leases?.plan(lease)
+      leases?.plan(lease, exists: step.leaseExists)
     }
     if step.changes.isEmpty { return }
     // Flush before a repeated key, because batches may overtake each other, and none may name a key twice.
@@ -143,7 +145,7 @@ package struct ChangeWriter: Sendable {
     return batches
   }
 
-  /// - Returns: the steps of batches that were too large.
+  /// - Returns: the steps of batches that were too large, or whose leases must be granted first.
   private mutating func send(_ batches: [Batch]) async throws -> [ChangeSet.Step] {
     try await leases?.grant(for: batches.flatMap(\.steps))
     try Task.checkCancellation()
@@ -158,11 +160,13 @@ package struct ChangeWriter: Sendable {
       return await CommandTimeout.$excludesUpload.withValue(true) { await outcome(of: write) }
     }
     var stepsToRetry: [ChangeSet.Step] = []
+    var stepsWithoutLease: [ChangeSet.Step] = []
     var failure: (any Error)?
     for (batch, answer) in zip(batches, answers) {
       switch answer {
-      case .success(let response) where response.succeeded: record(batch, writtenAt: response.header.revision)
+      case .success(let response) where response.succeeded: record(batch, answeredBy: response)
       case .success: failure = failure ?? Conflict(conditions: batch.steps.flatMap(\.conditions))
+      case .failure(let error) where error.is(.leaseNotFound): stepsWithoutLease += batch.steps
       case .failure(let error):
         if batch.steps.count > 1, limits.shrink(after: error, operations: batch.operationCount, bytes: batch.size) {
           stepsToRetry += batch.steps
@@ -176,11 +180,20 @@ package struct ChangeWriter: Sendable {
       if (failure as? EtcdError)?.code == .deadlineExceeded { pace.learn(thatTimedOut: size) }
       throw failure
     }
+    if !stepsWithoutLease.isEmpty {
+      guard try await leases?.planEnded(among: stepsWithoutLease) == true else { throw EtcdError.leaseNotFound }
+      stepsToRetry += stepsWithoutLease
+    }
     if stepsToRetry.isEmpty { pace.learn(that: size, took: .now - start) }
     return stepsToRetry
   }
 
-  private mutating func record(_ batch: Batch, writtenAt revision: Int64) {
+  private mutating func record(_ batch: Batch, answeredBy response: TxnResponse) {
+    let revision = response.header.revision
+    let hasChangedKey = response.responses.contains {
+      if case .responseDeleteRange(let deletion) = $0.response { deletion.deleted > 0 } else { true }
+    }
+    if hasChangedKey { createdRevisionCount += 1 }
     writtenCount += batch.steps.count
     let known = revisions ?? revision...revision
     revisions = min(known.lowerBound, revision)...max(known.upperBound, revision)
