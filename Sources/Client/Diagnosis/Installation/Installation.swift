@@ -65,6 +65,8 @@ package struct Installation: Sendable, Equatable {
   package var name: String?
   /// The member's data directory; nil if it is unknown, or if the WAL is kept elsewhere.
   package var dataDirectory: String?
+  /// Why the configured data directory can't be evaluated.
+  package var dataDirectoryProblem: String?
   package var peerURLs: [String] = []
   /// The URLs of the client, peer and metrics ports.
   package var listenURLs: [String] = []

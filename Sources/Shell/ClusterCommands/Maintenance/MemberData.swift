@@ -33,7 +33,9 @@ struct MemberData {
   /// Returns the installation's data directory. If there is none, throws an error with `remedy`.
   static func configuredPath(in installation: Installation?, remedy: String) throws(ShellError) -> String {
     if let path = installation?.dataDirectory { return path }
-    throw .badArguments("found no data directory in this machine's etcd configuration", remedy: remedy)
+    throw .badArguments(
+      "found no data directory in this machine's etcd configuration", cause: installation?.dataDirectoryProblem,
+      remedy: remedy)
   }
 
   private var memberPath: String { "\(path)/member" }

@@ -37,7 +37,7 @@ struct ConfigurationValues {
 
   /// Returns one pair, or none if neither file is set.
   func keyPairs(_ certificate: String?, _ key: String?) throws(Document.Flaw) -> [ConfiguredCluster.KeyPair] {
-    switch (try hostPath(certificate), try hostPath(key)) {
+    switch (tlsPath(certificate), tlsPath(key)) {
     case (let certificate?, let key?): return [ConfiguredCluster.KeyPair(certificateFile: certificate, keyFile: key)]
     case (let certificate?, nil): throw Document.Flaw("no private key is set for the certificate \(certificate)")
     case (nil, let key?): throw Document.Flaw("no certificate is set for the private key \(key)")
@@ -53,6 +53,11 @@ struct ConfigurationValues {
     return path[...slash] + value
   }
 
+  /// Like ``hostPath(_:)``, but keeps a value that can't be evaluated. That is an error only if the file is needed.
+  func tlsPath(_ value: String?) -> String? {
+    do { return try hostPath(value) } catch { return value }
+  }
+
   private func hostPath(ofAbsolute path: String) -> String {
     var components = path.split(separator: "/")
     let mounts = file.mounts.filter { components.starts(with: $0.containerPath.split(separator: "/")) }
@@ -66,9 +71,12 @@ struct ConfigurationValues {
   /// Returns the value, or nil if it is empty. Throws if it still contains a shell substitution.
   func literal(_ value: String?) throws(Document.Flaw) -> String? {
     guard let value, !value.isEmpty else { return nil }
-    if value.contains(where: "$`".contains) {
-      throw Document.Flaw("cannot evaluate \(value): it runs a command, or uses a variable that the file does not set")
-    }
+    if let problem = Self.substitutionProblem(in: value) { throw Document.Flaw(problem) }
     return value
+  }
+
+  static func substitutionProblem(in value: String) -> String? {
+    guard value.contains(where: "$`".contains) else { return nil }
+    return "cannot evaluate \(value): it runs a command, or uses a variable that the file does not set"
   }
 }

@@ -53,8 +53,8 @@ struct ConfiguredCluster {
     if clientEndpoints.isEmpty, memberURLs.isEmpty { clientEndpoints = Connection.defaultEndpoints }
 
     let trustedCA = file[etcdFlag: "trusted-ca-file"]
-    serverCertificateFile = try values.hostPath(file[etcdFlag: "cert-file"])
-    caFile = try values.hostPath(file[etcdctl: "CACERT", "CA_FILE"] ?? file.flags["etcd-cafile"] ?? trustedCA)
+    serverCertificateFile = values.tlsPath(file[etcdFlag: "cert-file"])
+    caFile = values.tlsPath(file[etcdctl: "CACERT", "CA_FILE"] ?? file.flags["etcd-cafile"] ?? trustedCA)
     // A server that doesn't verify its clients names no CA, so trust the server's own certificate instead.
     if caFile == nil { caFile = serverCertificateFile }
     clientKeyPairs = try values.keyPairs(file[etcdctl: "CERT", "CERT_FILE"], file[etcdctl: "KEY", "KEY_FILE"])

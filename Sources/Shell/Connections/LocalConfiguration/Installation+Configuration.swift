@@ -37,6 +37,7 @@ extension Installation {
       if !path.hasPrefix("/"), let unit = file.unit { path = "\(unit.workingDirectory)/\(path)" }
       if path.hasPrefix("/") { dataDirectory = try? values.hostPath(path) }
     }
+    dataDirectoryProblem = file[etcdFlag: "data-dir"].flatMap(ConfigurationValues.substitutionProblem)
     peerURLs = urls("initial-advertise-peer-urls")
     listenURLs = ["listen-client-urls", "listen-peer-urls", "listen-metrics-urls"].flatMap(urls)
     let initialCluster = try? InitialCluster(values.literal(file[etcdFlag: "initial-cluster"]) ?? "")

@@ -150,6 +150,9 @@ private struct CertificateFiles {
   /// - Parameter flags: the flags with which the user can replace this file, for the error message.
   mutating func file(at path: String, overridingFlags flags: String) async throws -> LocalConfiguration.File {
     try await load([path])
+    if loaded[path]?.isMissing == true, let problem = ConfigurationValues.substitutionProblem(in: path) {
+      throw ShellError.badArguments(problem, remedy: "name the file with \(flags)")
+    }
     let contents = try reader.trustedContents(
       of: loaded[path] ?? .missing, at: path, remedy: "correct the path in the configuration, or add \(flags)")
     return LocalConfiguration.File(path: path, name: reader.name(of: path), contents: contents)

@@ -24,7 +24,8 @@ struct SystemdUnit {
 
   /// Adds the lines of the unit, or of a drop-in file. An empty value resets its setting.
   mutating func add(_ text: String) {
-    let lines = text.split(whereSeparator: \.isNewline).map { $0.trimmingWhitespace() }
+    // Keep the empty lines, because one ends a line that a backslash continues.
+    let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { $0.trimmingWhitespace() }
     let withoutComments = lines.filter { !$0.hasPrefix("#") && !$0.hasPrefix(";") }.joined(separator: "\n")
     var isInService = false
     for line in withoutComments.replacing("\\\n", with: " ").split(separator: "\n") {
@@ -59,18 +60,22 @@ struct SystemdUnit {
     for text in environments { file.variables.merge(SystemdEnvironment(text).variables) { _, new in new } }
     let unset = try ShellWordReader.words(in: values(of: "UnsetEnvironment").joined(separator: " "), variables: [:])
     file.variables = file.variables.filter { !unset.contains($0.key) && !unset.contains("\($0.key)=\($0.value)") }
-    // As in systemd, an undefined `${NAME}` becomes empty. Defined variables are expanded below.
-    let command = command.replacing(/\$\{(\w+)\}/) { match in
-      let (reference, name) = match.output
-      return file.variables[String(name)] == nil ? "" : reference
-    }
     var words: [String] = []
     for word in try ShellWordReader.words(in: command, variables: file.variables) {
       // The command may be an argument of `sh -c`, and a variable may hold several flags, so split such a word again.
       words += word.contains(" -") ? try ShellWordReader.words(in: word, variables: file.variables) : [word]
     }
     file.addFlags(in: words)
+    // As in systemd, an undefined `${NAME}` becomes empty. But systemd defines some variables itself, such as
+    // STATE_DIRECTORY, so a path keeps the reference, and is refused where it is needed.
+    for (flag, value) in file.flags where !Self.isPath(value, of: flag) {
+      file.flags[flag] = value.replacing(/\$\{\w+\}/, with: "")
+    }
     return file
+  }
+
+  private static func isPath(_ value: String, of flag: String) -> Bool {
+    flag.hasSuffix("-dir") || flag.hasSuffix("file") || value.contains(/unixs?:/)
   }
 
   /// A setting's values, with specifiers such as `%H` expanded. An unknown specifier gets a `$` prefix, so that the
