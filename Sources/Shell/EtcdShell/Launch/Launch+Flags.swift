@@ -25,6 +25,16 @@ extension Launch {
     return rest
   }
 
+  /// True if a `--data-dir` among the leading flags belongs to the command, as in `--data-dir DIR snapshot restore`.
+  static func commandTakesDataDirectory(_ words: [Word], after flags: FlagValues, _ table: CommandTable) -> Bool {
+    guard flags.isGiven(GlobalFlags.dataDirectory),
+      let command = table.command(namedIn: words, globals: table.commonFlags + GlobalFlags.connection),
+      command.flags.contains(where: { $0.name == GlobalFlags.dataDirectory.flag.name })
+    else { return false }
+    // Beside a flag such as --nodes, the directory is the embedded node's, if the command can use a node.
+    return command.place == .offline || GlobalFlags.embedded.count(where: flags.isGiven) == 1
+  }
+
   /// The words from the command's name on, in a command line whose flags may be invalid. Empty if there is no command,
   /// or if the program was not started as etch.
   static func intendedCommand(in arguments: [[UInt8]]) -> [Word] {

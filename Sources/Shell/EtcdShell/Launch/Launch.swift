@@ -106,6 +106,11 @@ struct Launch: Sendable {
       var known = GlobalFlags.all
       if program == .etch { known = GlobalFlags.launch + GlobalFlags.alsoForSingleCommands + known }
       rest = try Self.readLeadingFlags(words, known, table, into: &flags)
+      if Self.commandTakesDataDirectory(rest, after: flags, table) {
+        flags = FlagValues()
+        known.removeAll { $0.name == GlobalFlags.dataDirectory.flag.name }
+        rest = try Self.readLeadingFlags(words, known, table, into: &flags)
+      }
     }
     // As for other programs, a single dash stands for standard input.
     if program == .etch, rest.map(\.text) == ["-"] { rest = [] }
