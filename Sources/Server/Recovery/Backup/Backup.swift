@@ -112,6 +112,9 @@ public struct Backup: Sendable {
     state = replay.state
     let entries = counted(history.entries.count, "entry", "entries")
     notes.append("read \(folder.path): \(file == nil ? "" : "its database, and ")\(entries) from its WAL")
+    // The revision can't tell which member has every acknowledged write, because it counts uncommitted entries too.
+    let end = try LogSummary(of: folder.walDirectory, on: folder.disk, after: checkpoint.position.index).end
+    notes.append("the last entry of its WAL has term \(end.term) and index \(end.index)")
     if isTorn { notes.append("skipped an incomplete write at the end of the WAL") }
     notes += replay.notes
   }

@@ -1,5 +1,6 @@
 import Diagnosis
 import DiskIO
+import Essentials
 import EtcdAPI
 import ShellCore
 import ShellFlags
@@ -88,7 +89,7 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
   let file = SnapshotFile(path: restoration.snapshot)
   do {
     try file.check(skippingHash: invocation[RestoreFlags.skipsHash])
-    try warnOfNewerWAL(than: restoration.snapshot, in: invocation.session)
+    try checkWAL(beside: restoration.snapshot, invocation)
     var guide: GuidedRestore?
     if options.isGuided {
       guide = try GuidedRestore(completing: restoration, on: installation, for: invocation)
@@ -135,13 +136,18 @@ private func restoreSnapshot(on installation: Installation?, _ invocation: Invoc
   }
 }
 
-private func warnOfNewerWAL(than file: String, in session: Session) throws(ShellError) {
-  guard let directory = session.localNodes.directoryWithNewerWAL(file) else { return }
-  try session.notePossibleMistake(
-    Warning(
-      "the WAL in \(directory) has newer entries than \(file), so the restore may lack the latest writes",
-      remedy: "to include them, save a snapshot of the data directory, and restore that instead",
-      run: [.system("etch --from-snapshot \(directory) snapshot save latest.db")]))
+/// Refuses a data directory's database file if it lacks writes that are in the WAL. etcd's programs restore it anyway.
+private func checkWAL(beside file: String, _ invocation: Invocation) throws(ShellError) {
+  guard let directory = invocation.session.localNodes.directoryWithNewerWAL(file) else { return }
+  let problem = "the WAL in \(directory) has newer entries than \(file), so the restore would lack the latest writes"
+  let remedy = "to include them, save a snapshot of the data directory, and restore that instead"
+  let save = SuggestedCommand.system("etch --from-snapshot \(directory) snapshot save latest.db")
+  guard invocation.conventions.checksBackups else {
+    return try invocation.session.notePossibleMistake(Warning(problem, remedy: remedy, run: [save]))
+  }
+  throw ShellError(
+    problem, remedy: "to restore the file alone, copy it out of the data directory first; \(remedy)",
+    run: [save] + invocation.correctedLines(replacing: [0: Data("latest.db".utf8)]))
 }
 
 /// Throws if a member is still running although its files were moved away, which the restore's lock check would miss.

@@ -18,6 +18,9 @@ package struct Conventions: Sendable {
   package var helpsWithMembers: Bool { program == .etch }
   /// Whether `del A B` deletes a range without `--range`.
   package var deletesBetweenTwoKeys: Bool { program == .etcdctl }
+  /// Whether `snapshot save` and `snapshot restore` refuse to lose keys: by replacing a backup with an empty one, or by
+  /// leaving out a WAL.
+  package var checksBackups: Bool { program == .etch }
   package var needsDataDirectory: Bool { program == .etcdutl }
   /// How long to wait for a backend file that is in use; nil for the command's own rule.
   package var lockTimeout: Duration? { program == .etcdutl ? .seconds(10) : nil }
