@@ -12,6 +12,8 @@ public final class AtomicFile {
   private let destination: String
   private let temporaryPath: String
   private let rightsIfNew: AccessRights?
+  /// Whether users other than the owner and the group keep their permissions on a replaced file.
+  public var keepsRightsOfOthers = true
   private var temporaryPathExists: Bool
   private var appendedSize = 0
 
@@ -66,7 +68,8 @@ public final class AtomicFile {
   /// - Parameter isDurable: false is much faster for many small files, but a power failure may then lose the new
   ///   contents. A replaced file still has either its old or its new contents.
   public func commit(isDurable: Bool = true) throws(DiskError) {
-    let oldRights = AccessRights(of: destination)
+    var oldRights = AccessRights(of: destination)
+    if !keepsRightsOfOthers { oldRights?.mode &= 0o770 }
     let replacesFile = oldRights != nil
     // Always sync before replacing a file. Otherwise a power failure could lose both the old and the new contents.
     if isDurable || replacesFile { try contents.sync() }

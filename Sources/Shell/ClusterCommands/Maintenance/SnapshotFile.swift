@@ -24,6 +24,7 @@ struct SnapshotFile {
   func write(_ stream: ResponseStream<SnapshotResponse>) async throws -> String {
     do {
       let file = try AtomicFile(path)
+      file.keepsRightsOfOthers = false
       let version = try await Self.receive(stream) { try file.append($0) }
       try file.commit()
       return version
@@ -80,7 +81,9 @@ struct SnapshotFile {
 
 extension SnapshotFile {
   /// Reads the whole file twice: to check its SHA-256, and to count its contents.
-  func status() throws -> SnapshotStatus {
+  ///
+  /// - Parameter countsOnlyLiveKeys: true to count as etcd 3.6 does, whichever release wrote the file.
+  func status(countsOnlyLiveKeys: Bool = false) throws -> SnapshotStatus {
     let file = try disk.open(path, .read)
     defer { file.close() }
     try checkKind(of: file)
@@ -97,7 +100,7 @@ extension SnapshotFile {
     var status = SnapshotStatus(
       hash: 0, revision: 0, totalKeys: 0, totalSize: Int64(reader.size), storageVersion: version)
     // Before etcd 3.6, the total counts all records. Since then, it counts only the keys that currently exist.
-    let countsLiveKeys = !version.isEmpty
+    let countsLiveKeys = countsOnlyLiveKeys || !version.isEmpty
     var liveKeys: KeySet = []
     status.hash = try reader.checksum { bucket, key, value in
       status.totalKeys += 1

@@ -1,5 +1,6 @@
 import EtcdAPI
 import Keyspace
+import Platform
 import ShellCore
 import ShellLanguage
 import ShellOutput
@@ -10,7 +11,8 @@ extension Command {
     parameters: [Parameter("file", .file)],
     details: """
       Downloads a snapshot, verifies its SHA-256 checksum, and only then creates or replaces FILE. A failed download
-      therefore never leaves an incomplete FILE. A replaced file keeps its owner and permissions.
+      therefore never leaves an incomplete FILE. A replaced file keeps its owner and group, but other users lose
+      their permissions. etch refuses to replace a snapshot that has keys with one of an empty cluster.
 
       If you specify several endpoints, etch takes the snapshot from the leader, or else from the most up-to-date
       member that responds.
@@ -59,7 +61,9 @@ extension Command {
         remedy: "a snapshot is taken from one member, so specify a single endpoint", run: retry,
         status: ExitStatus.interrupted)
     }
-    if invocation.session.conventions.helpsWithMembers { try await invocation.checkSnapshotSource(endpoints[0]) }
+    if invocation.conventions.checksBackups {
+      try await invocation.checkSnapshotSource(endpoints[0], for: isStandardOutput ? nil : path)
+    }
     let version: String
     var savedFile: SnapshotFile?
     do {
@@ -100,8 +104,9 @@ extension Invocation {
     return failure
   }
 
-  /// Warns if a snapshot from this endpoint may be stale, corrupt or empty.
-  fileprivate func checkSnapshotSource(_ endpoint: String) async throws(ShellError) {
+  /// Warns if a snapshot from this endpoint may be stale, corrupt or empty. Throws if an empty snapshot would replace
+  /// one with keys at `path`.
+  fileprivate func checkSnapshotSource(_ endpoint: String, for path: String?) async throws(ShellError) {
     let status: StatusResponse
     do throws(EtcdError) {
       status = try await etcd.status(StatusRequest(), at: endpoint)
@@ -130,10 +135,22 @@ extension Invocation {
       $0.serializable = true
     }
     guard (try? await etcd.call(RPCs.range, allKeys, at: endpoint))?.count == 0 else { return }
+    if let path, Self.isSnapshotWithKeys(path) {
+      throw ShellError(
+        "the cluster has no keys, but the snapshot in \(path) has some",
+        remedy: "check that this is the cluster that you meant; to replace the snapshot anyway, remove the file first")
+    }
     try session.warn(
       Warning(
         "the cluster has no keys, so the snapshot will be empty",
         remedy: "check that this is the cluster that you meant; --warnings-as-errors prevents such a backup"))
+  }
+
+  private static func isSnapshotWithKeys(_ path: String) -> Bool {
+    var file = stat()
+    // Never open a pipe or a device, which would wait for a writer.
+    guard stat(path, &file) == 0, file.st_mode & S_IFMT == S_IFREG else { return false }
+    return ((try? SnapshotFile(path: path).status(countsOnlyLiveKeys: true).totalKeys) ?? 0) > 0
   }
 }
 
