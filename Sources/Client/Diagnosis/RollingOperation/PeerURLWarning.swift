@@ -1,12 +1,14 @@
 import EtcdAPI
 import Keyspace
 
-/// A reason why a new member will probably be unable to join. It is only a warning, because members may share a
+/// A reason why a new member will probably be unable to join. Most are only warnings, because members may share a
 /// machine, and a cluster may be migrating to TLS.
 package struct PeerURLWarning: Sendable {
   package let text: String
   /// Resolves the problem, if it is run before the member is added.
   package private(set) var command: SuggestedCommand?
+  /// True if no cluster can work with this URL.
+  package private(set) var isMistake = false
 
   /// - Parameter members: the members that the new member has to connect to.
   package static func all(forAdding urls: [String], to members: [Member]) -> [PeerURLWarning] {
@@ -20,8 +22,8 @@ package struct PeerURLWarning: Sendable {
       // Unix sockets have no host and port to compare.
       guard url.hasPrefix("http"), let owner = members.first(where: { $0.hasAddress(url) }) else { return nil }
       return PeerURLWarning(
-        text: "the peer URL \(url) is also the client URL of \(owner.title); a client port does not accept Raft traffic"
-      )
+        text: "the peer URL \(url) is also the client URL of \(owner.title); a client port does not accept Raft traffic",
+        isMistake: true)
     }
   }
 

@@ -1,6 +1,7 @@
 import Diagnosis
 import EtcdAPI
 import ShellCore
+import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
@@ -169,7 +170,12 @@ struct MemberAddition {
 }
 
 extension Invocation {
+  /// Prints the warnings. A certain mistake is an error instead, unless the user is asked or has passed `--yes`.
   func warn(of warnings: [PeerURLWarning]) throws(ShellError) {
+    if let mistake = warnings.first(where: \.isMistake), !asksForConfirmation, !flags[Confirmation.yes] {
+      throw ShellError(
+        mistake.text, remedy: "use the member's peer port, which is usually 2380, or add --yes to use this URL anyway")
+    }
     for warning in warnings { try session.warn(Warning(warning.text, run: warning.command.map { [$0] } ?? [])) }
   }
 }
