@@ -117,7 +117,7 @@ final class Connector: Sendable {
       state.add(endpoints)
       guard state.live?.connection === live.connection else { return }
       state.live = nil
-      state.balancer.left(live.index, at: .now)
+      state.balancer.left(live.index, at: .now, isOrderly: live.connection.isRetired)
     }
     live.connection.close(graceful: true)
   }
@@ -171,7 +171,7 @@ final class Connector: Sendable {
           return []
         }
         state.live = nil
-        state.balancer.left(live.index, at: now)
+        state.balancer.left(live.index, at: now, isOrderly: live.connection.isRetired)
       }
       var waiter = Waiter(
         continuation: continuation, waitPolicy: waitPolicy ?? (state.hasConnected ? .untilDeadline : .oneRound))

@@ -104,9 +104,11 @@ struct EndpointBalancer: Sendable {
   private var isBackingOff: Bool { states.contains { if case .backingOff = $0 { true } else { false } } }
 
   /// Records that the connection broke, or that its server is unavailable. Another endpoint will be tried first.
-  mutating func left(_ endpoint: Int, at now: Instant) {
+  ///
+  /// - Parameter isOrderly: true if the server only asked for a new connection, which needs no backoff.
+  mutating func left(_ endpoint: Int, at now: Instant, isOrderly: Bool = false) {
     guard case .using(endpoint) = phase else { return }
-    backOff(endpoint, at: now)
+    if !isOrderly { backOff(endpoint, at: now) }
     phase = .idle
     first = (endpoint + 1) % states.count
   }

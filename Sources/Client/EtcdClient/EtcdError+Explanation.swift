@@ -15,6 +15,9 @@ extension EtcdError {
   init(_ status: GRPCStatus, _ facts: CallFacts) {
     let code = Code(rawValue: status.code.rawValue) ?? .unknown
     switch status.origin {
+    case .peer where status.message == EtcdError.notSupportedForLearner.message:
+      // Since etcd 3.6 the code is `failedPrecondition`, although another member can still serve the call.
+      self = EtcdError.notSupportedForLearner.explained(facts)
     case .peer:
       self = EtcdError(code, status.message).explained(facts)
     case .local(.cancelled, _):
@@ -114,6 +117,11 @@ extension EtcdError {
       return explained(
         cause: "authentication is enabled at \(facts.endpoint), but no user was specified",
         remedy: "log in with --user NAME[:PASSWORD]")
+    case let user? where self.is(.authFailed) && user.contains(":"):
+      // Don't show the name, because the part after the colon may have been meant as the password.
+      return explained(
+        cause: "the user doesn't exist, or the password is wrong; beside a separate password, a colon is part of the name",
+        remedy: "pass either NAME:PASSWORD, or the name and the password separately")
     case let user? where self.is(.authFailed):
       return explained(
         cause: "user '\(user)' doesn't exist, or the password is wrong",

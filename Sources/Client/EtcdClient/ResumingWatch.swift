@@ -296,18 +296,17 @@ final class ResumingWatch: Sendable {
 
   /// Throws if reopening the watch can't help. Otherwise records the outage, and leaves an endpoint that is at fault.
   private func throwIfPermanent(_ status: GRPCStatus, over live: Connector.Live) throws(EtcdError) {
+    let error = EtcdError(status, facts(live))
     switch status.origin {
     case .local(.refused, _), .local(.reset, _): break
     case .local where status.isBroken: break
-    case .peer where status.code == .unavailable || status.code == .internal: etcd.connector.leave(live)
-    // A learner's refusal has the code `failedPrecondition` since etcd 3.6.
-    case .peer where status.message == EtcdError.notSupportedForLearner.message: etcd.connector.leave(live)
+    case .peer where error.code == .unavailable || error.code == .internal: etcd.connector.leave(live)
     // etcd's gRPC proxy cancels a stream whose reader is too slow. The code depends on its release.
     case .peer where status.message == EtcdError.cancelled.message: break
     case .local(.httpStatus, _) where status.code == .unavailable: etcd.connector.leave(live)
-    default: throw EtcdError(status, facts(live))
+    default: throw error
     }
-    outage.record(EtcdError(status, facts(live)))
+    outage.record(error)
   }
 
   private func facts(_ live: Connector.Live) -> CallFacts {

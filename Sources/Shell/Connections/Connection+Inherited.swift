@@ -28,9 +28,12 @@ extension Connection {
     if case .file(let path) = localSource, sshDestination == nil, !path.hasPrefix("~/") {
       connection.localSource = .file(absolute(path))
     }
-    if let user, let password { connection.user = "\(user):\(password)" }
+    // Only a name with a colon needs the separate flag. A joined password is dropped if the child names another user.
+    let needsPasswordFlag = user?.contains(":") == true
+    if let user, let password, !needsPasswordFlag { connection.user = "\(user):\(password)" }
     let endpointsFlag = "--\(GlobalFlags.endpoints.flag.name)"
     var flags = connection.flags.filter { $0[0] != endpointsFlag }
+    if let password, needsPasswordFlag { flags.append(["--\(GlobalFlags.password.flag.name)", password]) }
     if let token { flags.append(["--\(GlobalFlags.token.flag.name)", token]) }
     if flags.isEmpty { return nil }
     let message = InheritedFlags(words: flags.flatMap { $0 } + [endpointsFlag, endpoints.joined(separator: ",")])

@@ -82,8 +82,8 @@ extension Connection {
   /// Uses the configured user and password where this connection has none.
   private mutating func fillInCredentials(from cluster: ConfiguredCluster) {
     var account = Connection()  // Used only to split NAME:PASSWORD and hold the result.
-    if let user = cluster.user { account.setUser(user) }
-    account.password = cluster.password ?? account.password
+    account.password = cluster.password
+    if let user = cluster.user { account.setUser(user, password: cluster.password) }
     let previousCredentials = (user, password)
     if !hasCredentials { user = account.user }
     takePassword(from: account)

@@ -1,4 +1,5 @@
 import EtcdClient
+import GoText
 import ShellFlags
 import ShellLanguage
 
@@ -168,8 +169,11 @@ package struct Connection: Sendable, Equatable {
   }
 
   /// Sets the user from etcdctl's notation, `NAME` or `NAME:PASSWORD`.
-  package mutating func setUser(_ text: String) {
-    let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+  ///
+  /// - Parameter separatePassword: a password from the same source. As in etcdctl, the whole text is then the name.
+  package mutating func setUser(_ text: String, password separatePassword: String? = nil) {
+    let splitCount = separatePassword?.isEmpty == false ? 0 : 1
+    let parts = text.split(separator: ":", maxSplits: splitCount, omittingEmptySubsequences: false).map(String.init)
     if parts[0] != user, isPasswordTiedToUser { password = nil }
     user = parts[0]
     token = nil
@@ -177,6 +181,8 @@ package struct Connection: Sendable, Equatable {
     if parts.count == 2 {
       password = parts[1]
       isPasswordTiedToUser = true
+    } else if let separatePassword {
+      password = separatePassword
     }
   }
 
@@ -187,8 +193,9 @@ package struct Connection: Sendable, Equatable {
   }
 
   package mutating func takeCredentials(from flags: FlagValues) {
-    if let text = flags.given(GlobalFlags.user) { setUser(text) }
-    if let text = flags.given(GlobalFlags.password) {
+    if let text = flags.given(GlobalFlags.user) {
+      setUser(text, password: flags.given(GlobalFlags.password))
+    } else if let text = flags.given(GlobalFlags.password) {
       password = text
       credentialSource = nil
     }
@@ -219,7 +226,14 @@ package struct Connection: Sendable, Equatable {
     }
     takeCredentials(from: flags)
     if let text = flags.given(GlobalFlags.token) {
-      token = text
+      // A token that was read from a file often ends with a newline, which no HTTP/2 header may contain.
+      let trimmed = String(text.trimmingWhitespace())
+      guard trimmed.utf8.allSatisfy({ $0 >= UInt8(ascii: " ") }) else {
+        throw .badArguments(
+          "--\(GlobalFlags.token.flag.name) contains a line break or another control character",
+          remedy: "pass only the token, on one line")
+      }
+      token = trimmed
       user = nil
       credentialSource = nil
     }

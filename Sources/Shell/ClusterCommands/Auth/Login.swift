@@ -27,8 +27,8 @@ extension Command {
     }
     var connection = session.connection
     if connection.endpoints.isEmpty { connection.endpoints = session.etcd.endpoints }
-    connection.password = invocation.given(password)
-    connection.setUser(word.text)
+    connection.password = nil
+    connection.setUser(word.text, password: invocation.given(password))
     let user = connection.user ?? ""
     if user.isEmpty { throw ShellError.badArguments("empty user name is not allowed", at: word) }
     if connection.password == nil {

@@ -17,7 +17,8 @@ extension Command {
     examples: ["endpoint health"], effects: .judgesHealth, output: .endpoints
   ) { invocation in
     let etcd = invocation.etcd
-    let results = await askAll(try await invocation.endpoints()) { await etcd.health(of: $0) }
+    var results = await askAll(try await invocation.endpoints()) { await etcd.health(of: $0) }
+    for index in results.indices { results[index] = try await invocation.recheckingWithOwnLogin(results[index]) }
     if invocation.format == .simple {
       for health in results {
         guard let error = health.error else { continue }
@@ -151,6 +152,19 @@ extension Etcd {
 }
 
 extension Invocation {
+  /// Repeats a check that may have failed because the token came from another member.
+  fileprivate func recheckingWithOwnLogin(_ first: EndpointHealth) async throws -> EndpointHealth {
+    var connection = session.connection
+    guard conventions.logsInAtEachEndpoint, connection.user != nil,
+      [EtcdError.invalidAuthToken.message, missingAlarmList].contains(first.error)
+    else { return first }
+    connection.endpoints = [first.endpoint]
+    let client = try session.open(connection).etcd
+    let health = await client.health(of: first.endpoint)
+    await client.close()
+    return health
+  }
+
   /// The endpoints in use, or every member's client addresses with `--cluster`.
   func endpoints() async throws -> [String] {
     guard self[EndpointFlags.cluster] else { return etcd.endpoints }

@@ -60,8 +60,9 @@ private func openDestination(at endpoints: [String], _ invocation: Invocation) a
   connection.keyFile = invocation.given(MirrorFlags.keyFile)
   connection.caFile = invocation.given(MirrorFlags.caFile)
   connection.allowsPlaintext = invocation[MirrorFlags.allowsPlaintext]
-  if !invocation[MirrorFlags.user].isEmpty { connection.setUser(invocation[MirrorFlags.user]) }
-  connection.password = invocation.given(MirrorFlags.password) ?? connection.password
+  if !invocation[MirrorFlags.user].isEmpty {
+    connection.setUser(invocation[MirrorFlags.user], password: invocation.given(MirrorFlags.password))
+  }
   if let user = connection.user, connection.password == nil {
     connection.password = try await session.input.nextSecret(prompt: "Destination Password: ")
     if connection.password == nil {

@@ -21,6 +21,8 @@ package struct Conventions: Sendable {
   /// Whether `snapshot save` and `snapshot restore` refuse to lose keys: by replacing a backup with an empty one, or by
   /// leaving out a WAL.
   package var checksBackups: Bool { program == .etch }
+  /// Whether `endpoint health` gets a token from each endpoint, and so passes if the members have different JWT keys.
+  package var logsInAtEachEndpoint: Bool { program == .etcdctl }
   package var needsDataDirectory: Bool { program == .etcdutl }
   /// How long to wait for a backend file that is in use; nil for the command's own rule.
   package var lockTimeout: Duration? { program == .etcdutl ? .seconds(10) : nil }

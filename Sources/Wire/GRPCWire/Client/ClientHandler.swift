@@ -11,7 +11,8 @@ final class ClientHandler: CodecHandler {
   /// Called once: with nil after the HTTP/2 handshake, or with the error.
   private var whenReady: ((GRPCConnectionError?) -> Void)?
   private let whenClosed: (GRPCConnectionEnd) -> Void
-  private let whenUnusable: () -> Void  // Called when the connection stops accepting new calls.
+  /// Called when the connection stops accepting new calls, with the value for ``GRPCConnection/isRetired``.
+  private let whenUnusable: (_ isRetired: Bool) -> Void
 
   private var calls: [UInt32: Call] = [:]
   private var waiting = CircularBuffer<Call>()  // Calls held back by the server's limit of streams.
@@ -28,7 +29,7 @@ final class ClientHandler: CodecHandler {
 
   init(
     target: GRPCTarget, limits: Limits, loop: any EventLoop, keepAlive: GRPCKeepAlive?,
-    whenReady: @escaping (GRPCConnectionError?) -> Void, whenUnusable: @escaping () -> Void,
+    whenReady: @escaping (GRPCConnectionError?) -> Void, whenUnusable: @escaping (Bool) -> Void,
     whenClosed: @escaping (GRPCConnectionEnd) -> Void
   ) {
     codec = ConnectionCodec(
@@ -106,7 +107,7 @@ final class ClientHandler: CodecHandler {
     drainReason = .closedLocally
     codec.shutDown()
     if gracefully, !calls.isEmpty || !waiting.isEmpty {
-      whenUnusable()
+      whenUnusable(false)
       refuseWaiting()
       flush()
       handleEvents()
@@ -119,7 +120,7 @@ final class ClientHandler: CodecHandler {
   private func close(_ reason: GRPCConnectionEnd) {
     guard closeReason == nil else { return }
     closeReason = reason
-    whenUnusable()
+    whenUnusable(false)
     deadlineTimer?.cancel()
     codec.connectionLost(.local(.unavailable, reason.description, .connectionClosed))
     handleEvents()
@@ -172,7 +173,7 @@ final class ClientHandler: CodecHandler {
         close(.lost(nil))
       case .goingAway(let code, let reason):
         if drainReason == nil { drainReason = .goneAway(code, reason: reason) }
-        whenUnusable()
+        whenUnusable(code == .noError && codec.nextStream > 1)
         refuseWaiting()
       case .drained:
         flush()

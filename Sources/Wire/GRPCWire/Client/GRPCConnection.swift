@@ -8,6 +8,7 @@ import Synchronization
 public final class GRPCConnection: Sendable {
   let handler: LoopBoundHandler
   private let usable: Atomic<Bool>
+  private let retired = Atomic(false)
   private let closedPromise: EventLoopPromise<GRPCConnectionEnd>
 
   private init(handler: LoopBoundHandler, closedPromise: EventLoopPromise<GRPCConnectionEnd>) {
@@ -22,8 +23,11 @@ public final class GRPCConnection: Sendable {
 
   /// Whether new calls can be made. Calls that are already open may continue after this has become false.
   public var isOpen: Bool {
-    usable.load(ordering: .relaxed)
+    usable.load(ordering: .acquiring)
   }
+
+  /// Whether the server has ended a used connection in an orderly way, as proxies do after a number of calls.
+  public var isRetired: Bool { retired.load(ordering: .relaxed) }
 
   /// The total number of bytes received on this connection.
   public var receivedBytes: Int {
@@ -251,7 +255,10 @@ extension GRPCConnection {
             self.finish(.success(connection))
           }
         },
-        whenUnusable: { connection?.usable.store(false, ordering: .relaxed) },
+        whenUnusable: { isRetired in
+          if isRetired { connection?.retired.store(true, ordering: .relaxed) }
+          connection?.usable.store(false, ordering: .releasing)
+        },
         whenClosed: { closed.succeed($0) })
       let newConnection = GRPCConnection(handler: LoopBoundHandler(handler, loop: loop), closedPromise: closed)
       connection = newConnection
