@@ -79,7 +79,8 @@ package struct Diagnosis: Sendable {
       omissions += window.omissions
     }
     for rule in Self.symptomRules { all += rule(observation, all) }
-    var reported = Self.removingEffects(from: all, observation).sorted(by: Self.isReportedBefore)
+    all = Rules.allowingForOwnTraffic(Self.removingEffects(from: all, observation), observation)
+    var reported = all.sorted(by: Self.isReportedBefore)
     reported = observation.describingSeparateClusters(in: observation.explainingLocalMember(in: reported))
     self.observation = observation
     self.findings = reported.map { observation.addingEndpoints(to: $0, among: reported) }

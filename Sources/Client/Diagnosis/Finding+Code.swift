@@ -104,6 +104,8 @@ extension Finding.Code {
     case alwaysWarns
     /// The problem concerns every member's database, whichever member the finding names.
     case clusterWide
+    /// The evidence is how long etch's own requests took, which a full link distorts.
+    case timedByClient
   }
 
   func has(_ trait: Trait) -> Bool { traits.contains(trait) }
@@ -118,15 +120,15 @@ extension Finding.Code {
     case .corruptAlarm: [.lasting, .clusterWide]
     case .noData, .storageFailed, .descriptors, .memberError: [.lasting]
     case .dataDeleted: [.endangersData]
-    case .hungDisk, .slowDisk, .defragmenting, .memberPauses, .memberRestarted, .receivingSnapshot, .oneWayLink,
-      .slowLink:
-      [.explainsDelays]
+    case .hungDisk, .slowDisk, .defragmenting, .memberRestarted, .receivingSnapshot, .oneWayLink: [.explainsDelays]
+    case .memberPauses, .slowLink: [.explainsDelays, .timedByClient]
+    case .memberStalled, .slowAnswers: [.timedByClient]
     case .noSpaceAlarm, .quota: [.coveredByPlans, .clusterWide]
     case .memberUnstarted, .staleEndpoint: [.coveredByPlans]
     case .backupRunning, .riskyFlag, .diskSpace, .writeBacklog: [.alwaysWarns]
     case .noAnswer, .notPermitted, .onlyLearner, .behindProxy, .twoLeaders, .noQuorum, .snapshotsFail, .linkDown,
-      .noLeader, .memberDown, .memberCutOff, .memberStalled, .memberBehind, .memberUnknown, .stateDiffers,
-      .advertisedURL, .clocksDiffer, .disconnections, .elections, .slowAnswers, .longWaits, .largeReads,
+      .noLeader, .memberDown, .memberCutOff, .memberBehind, .memberUnknown, .stateDiffers,
+      .advertisedURL, .clocksDiffer, .disconnections, .elections, .longWaits, .largeReads,
       .frequentLogins, .slowWatchers, .uncompactedHistory, .quotasDiffer, .fragmentation, .overdueLeases, .leaseLeak,
       .watcherLeak, .rejectedConnections, .failingRequests, .slowRequests, .certificateEnding, .idleLearner,
       .evenVoters, .faultyRelease, .mixedVersions, .keysDeleted, .flagsDiffer, .streamLimit, .lockWaiters,

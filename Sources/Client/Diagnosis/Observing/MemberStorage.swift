@@ -9,6 +9,8 @@ struct MemberStorage: Sendable {
   /// The free bytes on the file systems of the database and the WAL.
   var freeForDatabase: Int64?
   var freeForWAL: Int64?
+  /// The free inodes of whichever of these file systems has fewer.
+  var freeInodes: Int64?
 }
 
 extension MemberStorage {
@@ -35,6 +37,7 @@ extension MemberStorage {
     }
     freeForDatabase = databases.first?.freeBytes
     freeForWAL = logs.first?.freeBytes
+    freeInodes = [databases, logs].compactMap(\.first?.freeInodes).min()
   }
 }
 
@@ -44,5 +47,12 @@ extension ProcessDirectory.OpenFile {
     // A file system without a size limit reports no blocks at all.
     guard statvfs(link, &system) == 0, system.f_blocks > 0 else { return nil }
     return Int64(saturating: Double(system.f_bavail) * Double(system.f_frsize))
+  }
+
+  fileprivate var freeInodes: Int64? {
+    var system = statvfs()
+    // A file system that creates inodes on demand, such as Btrfs, reports none at all.
+    guard statvfs(link, &system) == 0, system.f_files > 0 else { return nil }
+    return Int64(clamping: system.f_favail)
   }
 }

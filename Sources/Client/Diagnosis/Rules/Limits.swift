@@ -26,6 +26,7 @@ package enum Limits {
   static let revisionsPerKey: Int64 = 10  // A history with more revisions per key needs compacting.
   /// etcd allocates its WAL in files of 64 MB. This leaves room for two more.
   static let freeDiskSpace: Int64 = 128_000_000
+  static let freeInodes: Int64 = 16  // Enough for the WAL and snapshot files that etcd keeps by default.
 
   // MARK: Latency, in seconds
 

@@ -158,7 +158,7 @@ extension MemberPort {
     case .failsHandshake: "the TLS handshake fails"
     case .wrongScheme(let serverUsesTLS): "the member listens with \(serverUsesTLS ? "https" : "http")"
     case .silent where window.isClientBusy: nil
-    case .silent where window.hasLinkStalled && observation.hasAbandonedDownload: nil
+    case .silent where window.hasLinkStalled && observation.hasSlowDownload: nil
     case .silent: "the host is unknown or does not respond"
     }
   }

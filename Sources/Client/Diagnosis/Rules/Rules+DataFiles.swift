@@ -49,6 +49,13 @@ extension Rules {
           .init(Double(free), limit: Double(needed), "bytes"),
           remedy: "enlarge the disk, or delete other files on it. Never delete files in etcd's data directory")
       }
+      if let inodes = storage.freeInodes, inodes < Limits.freeInodes {
+        return Finding(
+          .diskSpace, inodes == 0 ? .degraded : .warning, of: probe,
+          "the disk of \(probe.name) is out of inodes, with \(inodes) free; etcd exits when it can't create a file",
+          .init(Double(inodes), limit: Double(Limits.freeInodes), "inodes"),
+          remedy: "delete other files on that disk. Never delete files in etcd's data directory")
+      }
       let leastFree = [storage.freeForWAL, storage.freeForDatabase].compactMap(\.self).min()
       if let free = leastFree, free < Limits.freeDiskSpace {
         return finding(.warning, free: free, needed: Limits.freeDiskSpace, "etcd exits when its disk is full")

@@ -61,13 +61,13 @@ extension Rules {
 }
 
 private enum HandshakeFailure: CaseIterable {
-  case expired, unknownAuthority, serverRejected, plainText, other
+  case expired, unknownAuthority, serverRejected, plainText, nameNotAllowed, other
 
   init?(_ warning: LoggedWarning) {
     guard warning.isRejectedConnection, !warning.isFromPortCheck, let error = warning.error else { return nil }
     let markers: KeyValuePairs<String, HandshakeFailure> = [
       "remote error": .serverRejected, "has expired": .expired, "unknown authority": .unknownAuthority,
-      "does not look like a TLS handshake": .plainText,
+      "does not look like a TLS handshake": .plainText, "client certificate authentication failed": .nameNotAllowed,
     ]
     self = markers.first { error.contains($0.key) }?.value ?? .other
   }
@@ -78,6 +78,7 @@ private enum HandshakeFailure: CaseIterable {
     case .unknownAuthority: "the client's certificate was issued by a CA that the member doesn't trust"
     case .serverRejected: "the client did not accept the member's certificate"
     case .plainText: "the client connected without TLS"
+    case .nameNotAllowed: "the member does not allow the name in the client's certificate"
     case .other: nil
     }
   }
@@ -93,6 +94,11 @@ private enum HandshakeFailure: CaseIterable {
       """
       give that client or peer an https:// endpoint and the cluster's CA certificate, and its own certificate if the \
       member requires one. It may have been etch or etcdctl
+      """
+    case .nameNotAllowed:
+      """
+      give that client or peer a certificate with an allowed name, or correct the member's --peer-cert-allowed-cn, \
+      --peer-cert-allowed-hostname or --client-cert-allowed-hostname
       """
     case .other: "check the certificate and TLS settings of that client or peer"
     }

@@ -143,10 +143,24 @@ extension Rules {
     ]
   }
 
-  private static func delayedByMetrics(_ probe: Probe) -> Finding {
+  /// On a link that etch's own downloads have filled, turns the findings about a member's timing into unknown ones.
+  static func allowingForOwnTraffic(_ findings: [Finding], _ observation: Observation) -> [Finding] {
+    guard observation.hasSlowDownload else { return findings }
+    var kept = findings.filter { !$0.code.has(.timedByClient) }
+    for finding in findings where finding.code.has(.timedByClient) {
+      let unknown = delayedByMetrics(finding.member)
+      if !kept.contains(where: { $0.text == unknown.text }) { kept.append(unknown) }
+    }
+    return kept
+  }
+
+  private static func delayedByMetrics(_ member: (any FindingSubject)?) -> Finding {
     Finding(
-      .memberUnknown, .unknown, of: probe,
-      "a request to \(probe.name) timed out, possibly because downloading the metrics filled a slow link",
+      .memberUnknown, .unknown, of: member,
+      """
+      requests to \(member?.subjectName ?? "several members") were slow or timed out, possibly because downloading the \
+      metrics filled a slow link
+      """,
       remedy: slowLinkRemedy)
   }
 

@@ -78,7 +78,6 @@ extension Rules {
   }
 
   static func slowResponses(_ observation: Observation, _ causes: [Finding]) -> [Finding] {
-    if observation.hasAbandonedDownload { return [] }  // etch's own metrics download may have delayed the responses.
     guard let window = observation.window else { return slowWrites(observation) }
     if window.isBrief { return [] }
     // Reported elections already explain the latency, because requests wait for a leader.
