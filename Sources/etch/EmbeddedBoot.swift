@@ -12,7 +12,8 @@ struct EmbeddedBoot {
 
   init(_ options: EmbeddedOptions, for start: LocalNodes.Start) throws {
     let hasCluster = try start.directory.map(EmbeddedCluster.isCluster) ?? false
-    ports = try EmbeddedPorts(options, isCluster: hasCluster || start.nodeCount != nil)
+    ports = try EmbeddedPorts(
+      options, isCluster: hasCluster || start.nodeCount != nil, hasPrivateData: start.directory != nil || start.isCopy)
   }
 
   func start(_ start: LocalNodes.Start) async throws -> LocalNodes.Node {

@@ -20,10 +20,12 @@ public final class EmbeddedPorts: Sendable {
   private let requestedURLs: [String]
   private let settings: EmbeddedSettings
   private let tls: EmbeddedTLS?
+  private let portGuard: PrivatePortGuard?
   private let isSeeding: Atomic<Bool>
   private let state = Mutex(State())
 
-  public init(_ options: EmbeddedOptions, isCluster: Bool = false) throws(EtcdError) {
+  /// - Parameter hasPrivateData: true for a data directory or a backup. A port that no address asks for is then private.
+  public init(_ options: EmbeddedOptions, isCluster: Bool = false, hasPrivateData: Bool = false) throws(EtcdError) {
     let fileSettings = try options.configFile.map { path throws(EtcdError) in
       try EmbeddedSettings(file: path, isCluster: isCluster)
     }
@@ -33,7 +35,9 @@ public final class EmbeddedPorts: Sendable {
     node.retention.keepsEverything = options.isReadOnly && !options.listens
     nodeConfiguration = node
     var addresses = options.addresses.isEmpty ? self.settings.listenURLs : options.addresses
-    if addresses.isEmpty, options.needsPort { addresses = ["0"] }
+    let isPortUnasked = addresses.isEmpty && options.needsPort
+    if isPortUnasked { addresses = ["0"] }
+    portGuard = isPortUnasked && hasPrivateData ? try PrivatePortGuard(report: options.reportRefusal) : nil
     let hosts = addresses.compactMap { try? EtcdURL(Self.url(from: $0, tls: nil)).host }.filter { !$0.isEmpty }
     let tls = self.settings.usesTLS ? try EmbeddedTLS(self.settings, hosts: hosts) : nil
     self.tls = tls
@@ -75,6 +79,7 @@ public final class EmbeddedPorts: Sendable {
   public func open(at urls: [String], for node: EtcdNode) async throws(EtcdError) -> ClientPorts {
     var server = try serverSettings(urls)
     server.http.isSeeding = { [self] in isSeeding.load(ordering: .relaxed) }
+    if let portGuard { server.limits.admits = { portGuard.admits($0, at: $1) } }
     // On systems where a listener can't bind a reserved port, release the reservations first.
     if !PortReservation.admitsListener { state.withLock { for url in urls { $0.reservations[url] = nil } } }
     // On other systems, keep `self` and its reservations alive until the ports are open.

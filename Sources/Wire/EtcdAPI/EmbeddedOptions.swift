@@ -10,6 +10,8 @@ public struct EmbeddedOptions: Sendable {
   public var awaitsSeed = false
   /// Whether the session never writes. Other clients still may.
   public var isReadOnly = false
+  /// Tells the user that a private port has refused a client.
+  public var reportRefusal: @Sendable (EtcdError) -> Void = { _ in }
 
   public init(addresses: [String] = []) { self.addresses = addresses }
 

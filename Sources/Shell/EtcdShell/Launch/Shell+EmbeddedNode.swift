@@ -28,6 +28,7 @@ extension Shell {
     let dataDirectory = requested.directory.map(DataDirectory.init)
     let isNewDirectory = dataDirectory?.isNew ?? false
     let start = isNewDirectory ? try launch.start(inNewDirectory: requested, console) : requested
+    launch.embedded.reportRefusal = { _ = Self.report($0, console, .etch) }
     let local = try await localNodes.boot(start, launch.embedded)
     // Report a new directory. A copy of a snapshot always needs one, so report that case only at a terminal.
     if let directory = start.directory, isNewDirectory, console.isTerminal || !start.isCopy {
@@ -67,8 +68,6 @@ extension Session.Node {
 }
 
 extension LocalNodes.Start {
-  fileprivate var isCopy: Bool { if case .copy = self { true } else { false } }
-
   fileprivate var nodeKind: Session.Node.Kind {
     if directory != nil { return .durable }
     return isCopy ? .temporaryCopy : .memory

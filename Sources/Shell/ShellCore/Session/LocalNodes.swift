@@ -26,6 +26,8 @@ public struct LocalNodes: Sendable {
       }
     }
 
+    package var isCopy: Bool { if case .copy = self { true } else { false } }
+
     /// The size of a new cluster; nil for a single node.
     package var nodeCount: Int? {
       switch self {

@@ -52,6 +52,10 @@ public final class Listener: Sendable {
         }
       }
       .childChannelInitializer { channel in
+        if limits.admits?(channel.remoteAddress, channel.localAddress) == false {
+          channel.close(promise: nil)
+          return channel.eventLoop.makeSucceededVoidFuture()
+        }
         address.enableTCPKeepAlive(on: channel)
         connections.add(channel)
         let peer = openConnections.add(channel)

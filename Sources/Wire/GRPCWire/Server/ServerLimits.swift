@@ -1,3 +1,5 @@
+import NIOCore
+
 /// The limits for a server's clients, and the timing of keep-alive.
 public struct ServerLimits: Sendable {
   /// The maximum size of a received message in bytes, after decompression.
@@ -16,6 +18,8 @@ public struct ServerLimits: Sendable {
   public var keepAliveInterval = Duration.seconds(7200)
   /// Time to wait for the response to that PING.
   public var keepAliveTimeout = Duration.seconds(20)
+  /// Decides whether to serve a new connection, before anything is read from it. Nil serves all.
+  public var admits: (@Sendable (_ client: SocketAddress?, _ server: SocketAddress?) -> Bool)?
   /// The remaining limits of an HTTP/2 connection, which no setting changes.
   var connection = Limits()
 
