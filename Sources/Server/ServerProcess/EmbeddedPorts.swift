@@ -31,8 +31,11 @@ public final class EmbeddedPorts: Sendable {
     }
     self.settings = fileSettings ?? EmbeddedSettings()
     var node = self.settings.server.sharedNodeConfiguration(self.settings.logger)
-    // A read-only shell deletes no old files, unless it listens: other clients' writes could then fill the disk.
-    node.retention.keepsEverything = options.isReadOnly && !options.listens
+    // A read-only shell deletes neither old files nor leased keys, unless it listens: other clients' writes could then
+    // fill the disk, and their leases must expire.
+    let changesNothing = options.isReadOnly && !options.listens
+    node.retention.keepsEverything = changesNothing
+    node.expiresLeases = !changesNothing
     nodeConfiguration = node
     var addresses = options.addresses.isEmpty ? self.settings.listenURLs : options.addresses
     let isPortUnasked = addresses.isEmpty && options.needsPort

@@ -52,6 +52,8 @@ public struct NodeConfiguration: Sendable {
   /// How often the leader compares the hashes of compacted history with those of the other members; nil: never.
   public var compactionHashInterval: Duration?
 
+  /// Whether leases run out. If false, each keeps its full TTL.
+  public var expiresLeases = true
   /// How often the leader writes into the log how long leases have left; nil: never.
   public var leaseCheckpointInterval: Duration?
 

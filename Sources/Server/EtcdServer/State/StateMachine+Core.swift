@@ -17,6 +17,7 @@ extension StateMachine {
     var isApplyingLongWrite = false
     /// The callbacks of the watches that are waiting for events.
     var wakers = WatchSlots<Waker>()
+    var expiresLeases = true
     /// The next time at which to look for expired leases, if one is scheduled.
     var scheduledExpiry: Duration?
     /// True once no member can be running etcd 3.4, even if the cluster has no version yet.
@@ -43,6 +44,7 @@ extension StateMachine.Core {
   mutating func configure(_ configuration: NodeConfiguration) {
     state.minimumLeaseTimeToLive = configuration.minimumLeaseTimeToLive
     state.maxLearners = configuration.maxLearners
+    expiresLeases = configuration.expiresLeases
   }
 
   var checkpoint: Checkpoint { Checkpoint(state: state, position: position) }

@@ -17,7 +17,7 @@ extension StateMachine.Core {
   mutating func takeExpiredLeases(due: Duration, now: Duration) -> (expired: [Int64], next: Duration?) {
     if scheduledExpiry != due { return ([], nil) }  // A timer with an earlier deadline has replaced this one.
     scheduledExpiry = nil
-    if isClosed || !isPrimary { return ([], nil) }
+    if isClosed || !isPrimary || !expiresLeases { return ([], nil) }
     // Take at most as many leases as etcd does, to leave room for other requests when many expire together.
     let overdue = expiry.takeExpired(now: now, limit: 500)
     return (overdue.filter { holdCounts[$0] == nil }, expiryToSchedule())
@@ -43,7 +43,7 @@ extension StateMachine.Core {
 
   /// The time until a lease expires: negative if it has expired, nil if it is unknown. A held lease has its full TTL.
   private func remainingTime(of id: Int64, now: Duration) -> Duration? {
-    if holdCounts[id] == nil { return expiry.remaining(id, now: now) }
+    if expiresLeases, holdCounts[id] == nil { return expiry.remaining(id, now: now) }
     return state.leases[id].map { .seconds($0.timeToLive) }
   }
 

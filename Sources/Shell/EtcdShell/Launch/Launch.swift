@@ -160,11 +160,13 @@ struct Launch: Sendable {
     isNodeDefaultForPrograms = isIsolated
     if isIsolated { embedded.needsPort = true }
     embedded.awaitsSeed = followUp != nil
-    embedded.isReadOnly = settings.staysReadOnly
+    embedded.isReadOnly = settings.staysReadOnly || (dataDirectory != nil && isDryRun)
     warnOfIneffectiveServerSettings(flags, environment)
     connection.followsEtcdctl = program == .etcdctl && !isVersion2
     if !opensPrompt { connection.reportsProblems = true }
   }
+
+  private var isDryRun: Bool { settings.writes.isDryRun || command?.flags[DryRun.flag] == true }
 
   var opensPrompt: Bool { if case .prompt = mode { true } else { followUp == .prompt } }
 
