@@ -63,6 +63,9 @@ struct EmbeddedBoot {
   }
 
   private func startCopy(of backup: Backup, in folder: String?, nodeCount: Int?) async throws -> LocalNodes.Node {
+    // A node of a cluster in memory keeps its database file there too.
+    let copyCount = folder == nil ? 2 * (nodeCount ?? 0) : nodeCount ?? 1
+    try backup.checkRoom(forCopies: copyCount)
     var node =
       if nodeCount == nil {
         try await startSingleNode(in: folder, copying: backup)

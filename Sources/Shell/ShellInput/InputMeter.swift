@@ -24,8 +24,7 @@ package struct InputMeter {
 
   package var refusal: ShellError {
     ShellError(
-      "\(name) is too large to read into memory",
-      cause: "it would take more than \(limit), a limit that is based on the memory available to etch", remedy: remedy,
+      "\(name) is too large to read into memory", cause: limit.refusalCause, remedy: remedy,
       status: ExitStatus.invalidInput)
   }
 

@@ -85,6 +85,9 @@ public struct Record: @unchecked Sendable {
     return size <= page - pageHeader ? size : (size + pageHeader + page - 1) / page * page
   }
 
+  /// The approximate memory of the record, including its allocation's header and its places in the store's trees.
+  public var memoryByteCount: Int { 128 + keyCount + valueCount }
+
   /// The key's bytes, valid within the closure.
   @inline(__always)
   public func withKey<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {

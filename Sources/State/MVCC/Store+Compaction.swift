@@ -62,6 +62,7 @@ extension Store {
 
   private mutating func remove(_ record: Record) {
     byteCount -= record.fileByteCount
+    memoryByteCount -= record.memoryByteCount
     log.remove(record.revision)
     record.withKey { key in
       _ = history.remove((key, record.revision))

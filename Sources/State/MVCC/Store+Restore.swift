@@ -23,7 +23,8 @@ extension Store {
       {
         let log = RecordTree<ByRevision>(sorted: records)
         let byteCount = records.reduce(0) { $0 + $1.fileByteCount }
-        store.withLock { ($0.log, $0.byteCount) = (log, byteCount) }
+        let memoryByteCount = records.reduce(0) { $0 + $1.memoryByteCount }
+        store.withLock { ($0.log, $0.byteCount, $0.memoryByteCount) = (log, byteCount, memoryByteCount) }
       },
       {
         let (newest, history) = Self.sortByKey(records)

@@ -33,6 +33,8 @@ public struct Store: Sendable {
   public internal(set) var changes: [Change] = []
   /// The approximate size of all records in a backend file; see ``Record/fileByteCount``.
   public internal(set) var byteCount = 0
+  /// The approximate memory of all records; see ``Record/memoryByteCount``.
+  public internal(set) var memoryByteCount = 0
 
   public init() {}
 

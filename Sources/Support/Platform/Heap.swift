@@ -6,6 +6,9 @@ public enum Heap {
   @inlinable
   public static func prefetch(_ address: UnsafeRawPointer) { etch_prefetch(address) }
 
+  /// The allocated bytes; 0 if malloc can't tell. This visits every free block, so don't call it often.
+  static var bytesInUse: Int { etch_heap_in_use() }
+
   /// Makes malloc keep large freed buffers for reuse, which avoids page faults for every large response.
   public static func keepFreedBuffers() {
     #if canImport(Glibc)

@@ -15,17 +15,48 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
     let reservedMiB = max(totalMiB / 4, 96)
     return SizeLimit(mebibytes: max(totalMiB - reservedMiB, totalMiB / 16))
   }()
-  /// For binary data that can be as large as a database. This is half the memory, because loading makes a copy.
-  public static let database = SizeLimit(mebibytes: (usableMemory / 2) >> 20)
+  /// All the memory that the program's code and threads leave for data.
+  public static let heap = {
+    // The code counts only against `ulimit -v`. Thread stacks count against `ulimit` in full, even if they are unused.
+    let stacks = 72 << 20
+    let addressSpace = Int(clamping: ResourceLimit.addressSpace.current)
+    let room = min(
+      usableMemory - (32 << 20), Int(clamping: ResourceLimit.dataSize.current) - stacks,
+      addressSpace == .max ? .max : addressSpace - stacks - codeSize)
+    return SizeLimit(mebibytes: max(room, usableMemory / 16) >> 20)
+  }()
+  /// For the keys and history of a node. A quarter of the heap stays free for requests and for a restart.
+  public static let store = SizeLimit(mebibytes: (heap.bytes / 4 * 3) >> 20)
+  /// For binary data that can be as large as a database. This is half a store, because loading makes a copy.
+  public static let database = SizeLimit(mebibytes: (store.bytes / 2) >> 20)
+  /// For one message from a server, which is received, decoded and printed as a whole.
+  public static let response = SizeLimit(mebibytes: (heap.bytes / 4) >> 20)
+
+  /// Like ``store``, but for a backup or a result that is added to what the process already holds.
+  public static func remaining() -> SizeLimit {
+    SizeLimit(mebibytes: max(1, ((heap.bytes - Heap.bytesInUse) / 4 * 3) >> 20))
+  }
 
   public var description: String { "\(bytes >> 20) MiB" }
 
+  /// The cause in an error about data that exceeds a limit which depends on the memory.
+  public var refusalCause: String {
+    "it would take more than \(self), a limit that is based on the memory available to etch"
+  }
+
   /// The machine's memory, unless `ulimit` or a container allows less.
-  private static var usableMemory: Int {
+  public static let usableMemory: Int = {
     let physical = sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
     let process = Int(clamping: min(ResourceLimit.addressSpace.current, ResourceLimit.dataSize.current))
     let container = SystemCalls.contents(of: "/sys/fs/cgroup/memory.max", limit: .small)
       .flatMap { Int(String(decoding: $0.dropLast(), as: UTF8.self)) }  // Drop the trailing newline.
     return min(physical, process, container ?? physical)
+  }()
+
+  /// The address space of the program's code and libraries; 0 if it is unknown.
+  private static var codeSize: Int {
+    let status = String(decoding: SystemCalls.contents(of: "/proc/self/status", limit: .small) ?? [], as: UTF8.self)
+    let lines = status.split(separator: "\n").filter { $0.hasPrefix("VmExe:") || $0.hasPrefix("VmLib:") }
+    return lines.compactMap { Int($0.filter(\.isNumber)) }.reduce(0, +) << 10  // The sizes are in KiB.
   }
 }

@@ -7,6 +7,7 @@ import EtcdAPI
 import EtcdState
 import GoText
 import MVCC
+import Platform
 import Synchronization
 
 /// Iterates over the key-value pairs of a backend file, which may be intact or salvaged.
@@ -19,13 +20,19 @@ extension BoltReader: BucketReader {}
 
 extension Checkpoint {
   /// Reads a backend file written by etch or etcd.
-  init(_ file: any DiskFile) throws(EtcdError) { self = try Self.read(file).checkpoint }
+  init(_ file: any DiskFile, limit: SizeLimit = .heap) throws(EtcdError) {
+    self = try Self.read(file, limit: limit).checkpoint
+  }
 
-  package static func read(_ file: any DiskFile) throws(EtcdError) -> (checkpoint: Checkpoint, reader: BoltReader) {
+  /// - Parameter limit: the memory that the records may take.
+  package static func read(_ file: any DiskFile, limit: SizeLimit = .heap) throws(EtcdError)
+    -> (checkpoint: Checkpoint, reader: BoltReader)
+  {
     let message = "cannot read the checkpoint \(file.path)"
     let reader: BoltReader
     do throws(BoltError) { reader = try BoltReader(file) } catch { throw EtcdError(message, error) }
     do {
+      try checkRecords(of: reader, at: file.path, fit: limit)
       return (try Checkpoint(reader, records: try records(reader)), reader)
     } catch let error as EtcdError {
       throw error
@@ -45,6 +52,17 @@ extension Checkpoint {
     init(_ bucket: Bucket, _ key: some Sequence<UInt8>) {
       let hexadecimal = key.map { $0.hexadecimal(digits: 2) }.joined()
       cause = "bucket \(bucket.rawValue) contains an invalid record with the hexadecimal key \(hexadecimal)"
+    }
+  }
+
+  /// Measures the records one at a time, because a file's size also counts its unused pages.
+  private static func checkRecords(of reader: BoltReader, at path: String, fit limit: SizeLimit) throws {
+    // Even the smallest record takes less than four times as much in memory as in the file.
+    if reader.size < limit.bytes / 4 { return }
+    var size = 0
+    try reader.forEach(in: Bucket.key.rawValue) { key, value in
+      size += Record(encodedRevision: key, keyValue: value)?.memoryByteCount ?? 0
+      if size > limit.bytes { throw EtcdError.tooLarge(path, for: limit) }
     }
   }
 

@@ -60,7 +60,9 @@ extension FolderStorage {
           """
       )
     }
-    var history = LogHistory(after: checkpoint?.position ?? LogPosition(), folder: walDirectory)
+    var history = LogHistory(
+      after: checkpoint?.position ?? LogPosition(), folder: walDirectory,
+      usedBytes: checkpoint?.state.store.memoryByteCount ?? 0)
     var clusterLog = ClusterLog(upTo: history.position.index)  // Rebuilds the members and the v2 store, as etcd does.
     var brokenCopy: String?
     let log: Log

@@ -10,7 +10,7 @@ extension HashKVResponse {
     let file: any DiskFile
     do throws(DiskError) { file = try disk.open(path, .read) } catch { throw EtcdError("cannot hash \(path)", error) }
     defer { file.close() }
-    let store = try Checkpoint(file).state.store
+    let store = try Checkpoint(file, limit: .remaining()).state.store
     try self.init(of: store, at: revision)
   }
 

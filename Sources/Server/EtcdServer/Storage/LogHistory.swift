@@ -1,4 +1,5 @@
 import EtcdAPI
+import Platform
 import Replication
 import WAL
 
@@ -20,15 +21,27 @@ package struct LogHistory {
   /// Whether the records begin with those of a restore, whose keys were never in the log.
   private(set) var beginsWithRestore = false
   private let folder: String
+  private let limit: SizeLimit
+  /// The memory that further entries may take. Once it is negative, entries are skipped, and ``finish()`` throws.
+  private var room: Int
+  private let copyCount: Int
   private var lastIndex: UInt64?  // The index of the last entry read, or of a later snapshot.
   /// The term of the checkpoint's last entry in the log.
   private var termAtPosition: UInt64?
   /// The last snapshot that the log has a record of.
   private var snapshot = LogSnapshot()
 
-  package init(after position: LogPosition, folder: String) {
+  /// - Parameters:
+  ///   - limit: the memory for the entries, of which `usedBytes` are taken.
+  ///   - copyCount: 2 if the caller keeps the entries beside all records that they create.
+  package init(
+    after position: LogPosition, folder: String, limit: SizeLimit = .heap, usedBytes: Int = 0, copyCount: Int = 1
+  ) {
     self.position = position
     self.folder = folder
+    self.limit = limit
+    self.copyCount = copyCount
+    room = limit.bytes - usedBytes
   }
 
   /// - Returns: the record's entry, if it is one.
@@ -65,6 +78,7 @@ package struct LogHistory {
 
   /// Call this after the last record. Trims `earlierEntries`, and checks the log against the checkpoint and hard state.
   package mutating func finish() throws(EtcdError) {
+    if room < 0 { throw .tooLarge("the WAL in \(folder)", for: limit) }
     let end = max(lastIndex ?? 0, snapshot.index)
     guard position.index <= end else {
       throw damaged("the WAL ends at entry \(end), but the database contains entries up to \(position.index)")
@@ -108,6 +122,7 @@ package struct LogHistory {
   }
 
   private mutating func add(_ entry: RaftEntry, size: Int) throws(InvalidRecord) {
+    if room < 0 { return }
     // A new leader may overwrite entries that were never committed, but never skip any.
     if let lastIndex, entry.index - 1 > lastIndex {
       throw InvalidRecord("entry \(entry.index) follows entry \(lastIndex)")
@@ -136,6 +151,7 @@ package struct LogHistory {
     }
     entries.append(entry)
     byteCount += size
+    room -= copyCount * entry.memoryByteCount
   }
 
   private mutating func appendEarlierEntry(_ entry: RaftEntry) {
@@ -170,4 +186,9 @@ package struct LogHistory {
     EtcdError(
       .dataLoss, "cannot recover from the log in \(folder)", cause: what, remedy: SharedAdvice.damagedDataDirectory)
   }
+}
+
+extension RaftEntry {
+  /// The approximate memory of the entry in an array.
+  package var memoryByteCount: Int { 160 + data.count }
 }

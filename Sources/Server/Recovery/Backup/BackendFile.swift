@@ -31,7 +31,7 @@ struct BackendFile {
   /// Reads the file without checking for missing revisions. Takes the voters from Raft's configuration, because etcd
   /// 3.5.1 to 3.5.19 still list a promoted member as a learner, and a restore would leave it out.
   func uncheckedCheckpoint() throws(EtcdError) -> Checkpoint {
-    var (checkpoint, reader) = try Checkpoint.read(file)
+    var (checkpoint, reader) = try Checkpoint.read(file, limit: .remaining())
     if let confState = BackendConfState(in: reader),
       let membership = try? checkpoint.state.membership.reconciled(with: confState.raftConfState)
     {

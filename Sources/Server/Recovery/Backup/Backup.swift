@@ -3,6 +3,7 @@ import DiskIO
 import EtcdAPI
 import EtcdServer
 import EtcdState
+import Platform
 
 /// The data in a snapshot, a backend file or a member's directory. Reading it takes no lock, and writes nothing.
 public struct Backup: Sendable {
@@ -38,6 +39,14 @@ public struct Backup: Sendable {
     self.state = state
     self.notes = notes
     addNoteAboutAlarms()
+  }
+
+  /// Throws unless the memory has room for this many more copies of the data, which ``restore(into:on:as:of:)`` and the
+  /// restored nodes need.
+  public func checkRoom(forCopies count: Int) throws(EtcdError) {
+    let limit = SizeLimit.remaining()
+    guard count * max(state.store.memoryByteCount, state.store.byteCount) > limit.bytes else { return }
+    throw .tooLarge("another copy of the data", for: limit, remedy: "omit --nodes and --data-dir, or use `snapshot restore`")
   }
 
   /// Creates the data directory of a member of a new cluster.

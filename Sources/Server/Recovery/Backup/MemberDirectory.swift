@@ -102,7 +102,7 @@ struct MemberDirectory {
 
   /// Reads the log, and throws for any damage other than a torn write at its end.
   func history(after position: LogPosition) throws(EtcdError) -> (history: LogHistory, isTorn: Bool) {
-    var history = LogHistory(after: position, folder: walDirectory)
+    var history = LogHistory(after: position, folder: walDirectory, limit: .remaining(), copyCount: 2)
     var isTorn = false
     try LogReader.scan(in: walDirectory, on: disk, from: position.index) { item throws(EtcdError) in
       switch item {
@@ -120,7 +120,11 @@ struct MemberDirectory {
       case .tornEnd: isTorn = true
       }
     }
-    do throws(EtcdError) { try history.finish() } catch { throw damage("the WAL is incomplete: \(error.cause ?? "")") }
+    do throws(EtcdError) {
+      try history.finish()
+    } catch {
+      throw error.code == .dataLoss ? damage("the WAL is incomplete: \(error.cause ?? "")") : error
+    }
     return (history, isTorn)
   }
 

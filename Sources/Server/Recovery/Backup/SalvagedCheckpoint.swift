@@ -3,6 +3,7 @@ import DiskIO
 import EtcdAPI
 import EtcdServer
 import MVCC
+import Platform
 
 /// The contents of the intact pages of a damaged backend file.
 ///
@@ -17,18 +18,22 @@ struct SalvagedCheckpoint {
 
   init(_ file: BackendFile) throws(EtcdError) {
     self = try file.whileUnchanged { () throws(EtcdError) in
-      do throws(DiskError) { return Self(try BoltSalvage(file.file)) } catch { throw BackendFile.failure(error) }
+      let pages: BoltSalvage
+      do throws(DiskError) { pages = try BoltSalvage(file.file) } catch { throw BackendFile.failure(error) }
+      return try Self(pages, at: file.file.path)
     }
   }
 
-  private init(_ pages: BoltSalvage) {
-    let buckets = SalvagedBuckets(pages)
+  private init(_ pages: BoltSalvage, at path: String) throws(EtcdError) {
+    let limit = SizeLimit.remaining()
+    let buckets = SalvagedBuckets(pages, room: limit.bytes)
     var (records, gaps) = buckets.records()
     // Build a preliminary checkpoint to find all missing revisions, and the final one after filling the gaps.
     // `try!` is safe, because `SalvagedBuckets` records errors instead of throwing them.
     gaps += try! Checkpoint(buckets, records: records).state.store.missingRevisions
     gaps = Self.merged(gaps)
     if !gaps.isEmpty { records = buckets.adding(straysIn: gaps, to: records) }
+    if buckets.room < 0 { throw .tooLarge(path, for: limit, remedy: "salvage the file on a machine with more memory") }
     checkpoint = try! Checkpoint(buckets, records: records)
     knowsPosition = !buckets.damaged.contains(.meta)
 
@@ -73,8 +78,18 @@ struct SalvagedCheckpoint {
 private final class SalvagedBuckets: BucketReader {
   private var pages: BoltSalvage
   private(set) var damaged: Set<Checkpoint.Bucket> = []
+  /// The memory that further records may take. Once it is negative, no more are kept.
+  private(set) var room: Int
 
-  init(_ pages: BoltSalvage) { self.pages = pages }
+  init(_ pages: BoltSalvage, room: Int) {
+    self.pages = pages
+    self.room = room
+  }
+
+  private func makeRoom(for record: Record) -> Bool {
+    room -= record.memoryByteCount
+    return room >= 0
+  }
 
   func forEach(in bucket: String, _ body: (UnsafeRawBufferPointer, UnsafeRawBufferPointer) throws -> Void) {
     var isIntact = true
@@ -107,7 +122,7 @@ private final class SalvagedBuckets: BucketReader {
       }
       if isInGap { gaps.append((records.last?.modRevision ?? 1)...first.modRevision) }
       isInGap = false
-      records += leafRecords
+      records += leafRecords.filter(makeRoom)
     }
     // The newest revisions may be missing if the last leaf is damaged, if the tree may predate the last transaction, or
     // if no records were found, because a damaged bucket name hides the whole bucket.
@@ -120,7 +135,7 @@ private final class SalvagedBuckets: BucketReader {
     pages.forEachStrayLeaf { leaf in
       for record in Self.records(in: leaf) ?? []
       where byRevision[record.revision] == nil && gaps.contains(where: { $0.contains(record.modRevision) }) {
-        byRevision[record.revision] = record
+        if makeRoom(for: record) { byRevision[record.revision] = record }
       }
     }
     return ContiguousArray(byRevision.values.sorted { $0.revision < $1.revision })

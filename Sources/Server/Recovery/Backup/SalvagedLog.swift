@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdServer
+import Platform
 import WAL
 
 /// The entries that can be verified in a damaged log.
@@ -12,9 +13,13 @@ struct SalvagedLog {
   /// True if no entry follows the last damage.
   private(set) var endsInDamage = false
   private var isDamaged = false
+  private var memoryByteCount = 0
 
   init(_ folder: MemberDirectory) throws(EtcdError) {
+    let limit = SizeLimit.remaining()
     try LogReader.scan(in: folder.walDirectory, on: folder.disk) { item throws(EtcdError) in
+      // Leave as much again for the records that the entries create.
+      if 2 * memoryByteCount > limit.bytes { throw .tooLarge("the WAL in \(folder.walDirectory)", for: limit) }
       switch item {
       case .record(let record, _, _): add(record)
       case .damage(.disk(let error)) where error.reason != .deviceFailed: throw BackendFile.failure(error)
@@ -45,6 +50,7 @@ struct SalvagedLog {
       if term(at: entry.index) == entry.term { return }
       removeEntries(after: entry.index - 1)
       entries.append(entry)
+      memoryByteCount += entry.memoryByteCount
       endsInDamage = false
     case .state:
       guard let state = record.decodedHardState, state.term > 0 else { return recordDamage() }

@@ -8,7 +8,7 @@ import Platform
 /// be running.
 public struct PointInTimeRecovery {
   /// The memory that the replayed history may use, in bytes.
-  var memoryLimit = SizeLimit.database.bytes
+  var memoryLimit = SizeLimit.remaining().bytes
   private let directory: MemberDirectory
   private let targetRevision: Int64?
   private var backup: Checkpoint?

@@ -48,7 +48,7 @@ enum ReplayFailure: Error {
     case .unreadable(let error): return (error.cause ?? error.message, error.remedy)
     case .tooLarge(let limit):
       return (
-        "after revision \(last), the history needs more than \(sizeText(Int64(limit))), half of the usable memory",
+        "after revision \(last), the history needs more than \(sizeText(Int64(limit))), all that fits in memory",
         "\(useBackup), or copy the files to a machine with more memory\(untilAdvice)"
       )
     case .endsBeforeBackup(let lastIndex):

@@ -242,7 +242,8 @@ struct Importer {
   /// Returns false if neither side has a key.
   func compare(at revision: Int64, _ visit: (KeyChange, _ revision: Int64) -> Void) async throws -> Bool {
     var hasKeys = false
-    try await withScope(checksFileFirst: false) { scope, keys, _ in
+    // The check learns whether the file is sorted, in which case it needn't be held in memory.
+    try await withScope(checksFileFirst: true) { scope, keys, _ in
       let targets = scope.targets(on: invocation.etcd, at: revision, isConfined: false)
       let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, revision in
         hasKeys = true
