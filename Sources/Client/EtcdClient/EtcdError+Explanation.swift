@@ -107,6 +107,7 @@ extension EtcdError {
     }
     if self.is(.downgradeUnsupported) { return .downgradeUnsupported }
     if self.is(.leaseNotFound) { return .leaseNotFound }
+    if isMemoryFull { return explained(remedy: EtcdError.memoryFullRemedy) }
     if self.is(.noSpace) {
       return .quotaExceeded(
         cause: "the database reached its quota (--quota-backend-bytes), so the cluster accepts no more writes")

@@ -6,7 +6,7 @@ extension EtcdError {
   package var isRefusal: Bool {
     switch code {
     case .invalidArgument, .notFound, .permissionDenied, .failedPrecondition, .outOfRange, .unauthenticated: true
-    default: isTooLarge || self.is(.tooManyRequests)
+    default: isTooLarge || isMemoryFull || self.is(.tooManyRequests)
     }
   }
 

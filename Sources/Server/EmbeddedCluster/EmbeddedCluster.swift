@@ -139,6 +139,8 @@ public final class EmbeddedCluster: Sendable {
     node.clientURLs = urls
     node.publishesAttributes = true
     node.bootstrap = bootstrap
+    // The nodes share the memory. Without a directory, it also holds their WAL and database files.
+    node.memoryBytes /= nodeCount * (configuration.folder == nil ? 3 : 1)
     let process = try await NodeProcess(
       node, on: folder.disk, network, runtime, openPorts: configuration.openPorts
     ) { [weak self] error in

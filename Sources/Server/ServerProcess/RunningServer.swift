@@ -36,7 +36,6 @@ struct RunningServer {
         remedy: "open the cluster with `etch --data-dir DIR`, or specify another --data-dir")
     }
     logger.info("starting an etcd server", metadata: settings.summary(isInitialized: isInitialized, version: version))
-    checkMemory(for: settings.node, logger)
     checkIPv6(of: settings.advertisePeerURLs, servedAt: settings.listenPeerURLs, flag: "--listen-peer-urls", logger)
     checkIPv6(
       of: settings.advertiseClientURLs, servedAt: settings.listenClientURLs, flag: "--listen-client-urls", logger)
@@ -58,11 +57,17 @@ struct RunningServer {
     }
   }
 
-  /// Warns if the quota exceeds the usable memory. All data is kept in memory, so the member would run out of it first.
-  private static func checkMemory(for node: NodeConfiguration, _ logger: Logger) {
-    // The size limit for a database is half of the usable memory.
-    let memory = 2 * SizeLimit.database.bytes
-    guard let quota = node.quotaLimit, quota > memory else { return }
+  /// Logs if the memory, which holds all data, ends before the quota does.
+  private static func checkMemory(of node: EtcdNode, quota: Int64?, _ logger: Logger) {
+    guard let quota else { return }
+    if let limit = node.memoryLimit {
+      guard limit < quota else { return }
+      return logger.info(
+        "the memory limits the data before the space quota does; further writes will be refused",
+        metadata: ["memory-limit-bytes": .stringConvertible(limit)])
+    }
+    let memory = SizeLimit.usableMemory
+    guard quota > memory else { return }
     logger.warning(
       "the space quota exceeds the usable memory; the member can run out of memory before it reaches the quota",
       metadata: [
@@ -148,6 +153,7 @@ struct RunningServer {
         // Compare the data with that of the peers, unless the member is new and has no data yet.
         if !isNew, settings.checksDataAtStart { try await node.checkAgainstPeers() }
         try node.start()
+        checkMemory(of: node, quota: settings.node.quotaLimit, logger)
       } catch {
         await ports.close(within: .zero)
         throw error

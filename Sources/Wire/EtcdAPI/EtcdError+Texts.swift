@@ -110,3 +110,16 @@ extension EtcdError {
     cause: "a cluster can't be downgraded while any of its members runs etch",
     remedy: "first switch the members that run etch to the cluster's current etcd release; see `help clusters`")
 }
+
+extension EtcdError {
+  private static let memoryFullText = "etcdserver: the keys and their history have reached the memory limit"
+
+  /// etch's refusal of a write that doesn't fit in memory. Unlike ``noSpace``, it raises no alarm.
+  public static func memoryFull(limit: Int) -> EtcdError {
+    EtcdError(.resourceExhausted, "\(memoryFullText) of \(limit >> 20) MiB", remedy: memoryFullRemedy)
+  }
+
+  public static let memoryFullRemedy = "delete keys and run `compact`, or give the node more memory"
+
+  public var isMemoryFull: Bool { message.hasPrefix(Self.memoryFullText) }
+}

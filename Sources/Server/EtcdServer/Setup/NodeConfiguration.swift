@@ -1,5 +1,6 @@
 import EtcdAPI
 import Logging
+import Platform
 
 /// The settings of a node. The defaults are etcd's.
 public struct NodeConfiguration: Sendable {
@@ -61,6 +62,8 @@ public struct NodeConfiguration: Sendable {
 
   /// The largest size of the database in bytes. 0 means ``defaultQuotaBackendBytes``, a negative number means no limit.
   public var quotaBackendBytes: Int64 = 0
+  /// The memory for this node's keys and log, in bytes. It limits writes only if ``quotaBackendBytes`` is 0.
+  public var memoryBytes = SizeLimit.store.bytes
   /// The largest size of a request in the log, in bytes.
   public var maxRequestBytes = 1_572_864
   /// The largest number of operations in a transaction, with its nested ones.

@@ -12,6 +12,8 @@ struct ProposalGate {
 
   private let quota: Quota
   private var size: Int64
+  /// The size at which the memory is full.
+  private var sizeAtMemoryLimit = Int64.max
   private var hasNoSpaceAlarm: Bool
   /// The state to check permissions against before proposing. Usually nil, because applying a command checks them.
   private let permissions: ClusterState?
@@ -20,6 +22,10 @@ struct ProposalGate {
   init(_ quota: Quota, size: Int64, _ state: borrowing ClusterState) {
     self.quota = quota
     self.size = size
+    // The data needs less than eight times its size in memory, so a smaller database has room for any batch.
+    if size > quota.memoryLimit / 8, quota.limitsMemory(of: state.membership) {
+      sizeAtMemoryLimit = size + quota.memoryRoom(in: state)
+    }
     hasNoSpaceAlarm = state.alarms.contains(.nospace)
     // After an alarm, etcd up to 3.5 applies commands without checking permissions. A forbidden command must then stay
     // out of the log, or etcd members would apply it while this member refuses it.
@@ -34,6 +40,7 @@ struct ProposalGate {
     if cost > 0, hasNoSpaceAlarm { return .refuse(quota.limit == nil ? EtcdError.noSpace : .noSpace(quota)) }
     do throws(EtcdError) { try permissions?.checkPermission(for: command, of: caller) } catch { return .refuse(error) }
     guard let limit = quota.limit, cost > 0 else { return .admit }
+    if size + cost > sizeAtMemoryLimit { return .refuse(.memoryFull(limit: quota.memoryLimit)) }
     if size + cost < limit {
       size += cost
       return .admit

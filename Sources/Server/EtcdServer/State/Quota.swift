@@ -1,6 +1,7 @@
 import EtcdAPI
 import EtcdState
 import Logging
+import Replication
 
 /// Limits the size of the database by etcd's rule (server/etcdserver/quota.go).
 ///
@@ -13,8 +14,40 @@ import Logging
 struct Quota: Sendable {
   /// In bytes; nil if there is none.
   let limit: Int64?
+  /// The memory that the keys and their history may take, in bytes; `Int.max` if the user has set a quota. Unlike
+  /// ``limit``, it raises no alarm, so writes work again as soon as a compaction has freed memory.
+  let memoryLimit: Int
+  private let isEmbedded: Bool
 
-  init(_ configuration: NodeConfiguration) { limit = configuration.quotaLimit }
+  /// The memory that deleting a key takes until the next compaction.
+  private static let bytesPerDeletion = 200
+
+  init(_ configuration: NodeConfiguration) {
+    limit = configuration.quotaLimit
+    isEmbedded = configuration.isEmbedded
+    var memory = configuration.memoryBytes
+    // A node with a log also keeps up to two chunks of its entries in memory.
+    if case .folder = configuration.durability { memory = max(memory - 2 * LogRetention.byteCount, memory / 3) }
+    memoryLimit = configuration.quotaBackendBytes == 0 ? memory : .max
+  }
+
+  /// Whether ``memoryLimit`` applies. A member of a cluster has to apply what the others accept, so it can't refuse.
+  func limitsMemory(of membership: borrowing Membership) -> Bool {
+    memoryLimit != .max && (isEmbedded || membership.members.count == 1)
+  }
+
+  /// The bytes that writes may still add, while leaving enough to delete every key.
+  func memoryRoom(in state: borrowing ClusterState) -> Int64 {
+    let room = memoryLimit - state.store.memoryByteCount - state.store.keyCount * Self.bytesPerDeletion
+    return Int64(room)
+  }
+}
+
+extension EtcdNode {
+  /// The memory at which this node refuses writes, in bytes; nil if only the quota limits them.
+  package var memoryLimit: Int? {
+    stateMachine.quota.limitsMemory(of: stateMachine.membership) ? stateMachine.quota.memoryLimit : nil
+  }
 }
 
 extension NodeConfiguration {

@@ -2,6 +2,7 @@ import DiskIO
 import EtcdAPI
 import EtcdState
 import Logging
+import Platform
 import ProtobufWire
 import Synchronization
 import WAL
@@ -206,7 +207,7 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     guard !checkpoints.isWriting else { return }
     takeBackPreallocation(of: writer)
     let isDueBySize =
-      bytesSinceCheckpoint >= max(checkpointLogSize, lastCheckpoint.size)
+      (bytesSinceCheckpoint >= checkpointLogSize && bytesSinceCheckpoint >= longestLog(for: state))
       || entriesSinceCheckpoint >= checkpointEntryCount ?? .max
     let now = runtime.now
     // Ignore a missing file after a failed checkpoint, because the timer then decides when to retry.
@@ -235,6 +236,13 @@ public final class FolderStorage: Storage, @unchecked Sendable {
     let isTimed = !isDue && failure == nil  // Only the timer has asked for this checkpoint, and it isn't a retry.
     if !isTimed { resetCheckpointTriggers(of: state, at: position) }
     checkpoints.begin(Checkpoint(state: state, position: position), isTimed: isTimed)
+  }
+
+  /// The bytes of entries that are worth a checkpoint: as many as the last one had. Fewer if memory is short, because a
+  /// restart holds the entries beside the records that they create.
+  private func longestLog(for state: ClusterState) -> Int {
+    let heap = SizeLimit.heap.bytes
+    return min(lastCheckpoint.size, max(heap - state.store.memoryByteCount, heap / 4) / 4)
   }
 
   /// Releases old segments if they occupy the space that a checkpoint of this state needs.
