@@ -1,6 +1,7 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
+import Platform
 
 /// Connects to endpoints with the configured TLS and timeout, and finds out why a connection failed.
 struct Dialer: Sendable {
@@ -29,7 +30,8 @@ struct Dialer: Sendable {
     }
     do throws(GRPCConnectionError) {
       return try await GRPCConnection.connect(
-        to: target, on: loop, dialTimeout: timeout, timeout: max(timeout, Self.handshakeTimeout), keepAlive: keepAlive
+        to: target, on: loop, dialTimeout: timeout, timeout: max(timeout, Self.handshakeTimeout), keepAlive: keepAlive,
+        maxMessageSize: min(SizeLimit.response.bytes, Int(Int32.max))
       ) {
         whenDialled(ConnectionFailure(.timedOut(isConnected: true), endpoint, tls))
       }

@@ -1,5 +1,6 @@
 import EtcdAPI
 import GRPCWire
+import Platform
 
 /// The facts about a failed call that its error message uses.
 struct CallFacts: Sendable {
@@ -28,12 +29,22 @@ extension EtcdError {
       self = .broken(status, facts)
     case .local(.httpStatus(let number), _):
       self = .fromProxy(number, code, facts) ?? .notEtcd(status, code, facts)
+    case .local(.messageRefused, _) where code == .resourceExhausted:
+      self = .responseTooLarge(for: .response, afterWrite: facts.isWrite)
     case .local(.notGRPC, _):
       self = .notEtcd(status, code, facts)
     case .local:
       self = EtcdError(
         code, status.message, cause: "the request to \(facts.endpoint) was interrupted when its connection closed")
     }
+  }
+
+  /// After a write, the message differs, so that callers don't take it for a refusal and send the write again.
+  static func responseTooLarge(for limit: SizeLimit, afterWrite: Bool = false) -> EtcdError {
+    EtcdError(
+      .resourceExhausted,
+      afterWrite ? "the request was applied, but its response is too large to read into memory" : responseTooLargeText,
+      cause: limit.refusalCause, remedy: fewerKeysRemedy)
   }
 
   private static func broken(_ status: GRPCStatus, _ facts: CallFacts) -> EtcdError {

@@ -1,18 +1,35 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
+import Platform
 import SwiftProtobuf
 
 extension SwiftProtobuf.Message {
   func encoded() -> ByteBuffer { withEncodedBytes { ByteBuffer(bytes: $0) } }
 
   static func decoded(from buffer: ByteBuffer, of endpoint: Endpoint) throws(EtcdError) -> Self {
+    if Self.self == RangeResponse.self { try checkKeysFit(in: buffer) }
     do {
       if Self.self == TxnResponse.self { return try TxnResponse(buffer) as! Self }
       return try Self(serializedBytes: BufferBytes(buffer))
     } catch {
       throw .undecodable(error, from: endpoint)
     }
+  }
+}
+
+/// The memory of a decoded key-value pair, apart from its key and value.
+let bytesPerPair = 300
+
+/// Throws if a response has too many keys. Decoding small ones takes many times the size of the message.
+private func checkKeysFit(in response: ByteBuffer) throws(EtcdError) {
+  guard response.readableBytes > SizeLimit.response.bytes / 16 else { return }
+  let limit = SizeLimit.remaining()
+  var room = limit.bytes
+  var rest = response
+  while let field = rest.withUnsafeReadableBytes(FieldHead.init), rest.readSlice(length: field.size) != nil {
+    room -= field.size + bytesPerPair
+    if room < 0 { throw .responseTooLarge(for: limit) }
   }
 }
 

@@ -1,6 +1,7 @@
 import EtcdAPI
 import GRPCWire
 import NIOCore
+import Platform
 import SwiftProtobuf
 import Synchronization
 
@@ -19,8 +20,16 @@ extension RemoteEtcd {
     var pairs: [KeyValue] = []
     // Only the last part has a header and the count.
     var last = RangeResponse()
+    let limit = SizeLimit.remaining()
+    var room = limit.bytes
     while let part = try await parts.next() {
       last = part.rangeResponse
+      // Count the bytes twice, because printing copies them.
+      for kv in last.kvs { room -= 2 * (kv.key.count + kv.value.count) + bytesPerPair }
+      if room < 0 {
+        parts.cancel()
+        throw .responseTooLarge(for: limit)
+      }
       pairs += last.kvs
     }
     if Task.isCancelled { throw .cancelled }

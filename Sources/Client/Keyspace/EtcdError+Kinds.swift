@@ -13,6 +13,7 @@ extension EtcdError {
   /// True if a request was too large for etcd, gRPC or a proxy, or if a response was too large for this client.
   package var isTooLarge: Bool {
     message.contains("request is too large") || message.contains("message larger than max")
+      || message == Self.responseTooLargeText
   }
 
   /// True if NOSPACE or CORRUPT is raised.

@@ -2,6 +2,7 @@ import Documents
 import Essentials
 import EtcdAPI
 import Keyspace
+import ShellInput
 import ShellLanguage
 import ShellOutput
 
@@ -63,7 +64,17 @@ package struct ExportedPages {
 
   package mutating func allKeys() async throws -> [KeyValue] {
     var keys: [KeyValue] = []
-    while let page = try await nextKeys() { keys += page }
+    var meter = InputMeter(
+      "the export", limit: .remaining(), remedy: "export fewer keys, or omit --format and --nested to export any number")
+    while let page = try await nextKeys() {
+      for kv in page {
+        try meter.add(values: 2)
+        // A folder gets the values as they are. Other formats are written, and parsed again to check them.
+        let size = kv.key.count + kv.value.count
+        if format == .folder { try meter.add(bytes: size) } else { try meter.add(text: size) }
+      }
+      keys += page
+    }
     return keys
   }
 

@@ -12,6 +12,9 @@ public struct FoundKeys: ResponseWithHeader {
 
   public var keyCount: Int { records.count }
 
+  /// The approximate memory of ``response``.
+  public var memoryByteCount: Int { records.reduce(0) { $0 + 300 + $1.keyCount + (hasValues ? $1.valueCount : 0) } }
+
   public var response: RangeResponse {
     var response = RangeResponse()
     response.header = header

@@ -121,5 +121,9 @@ extension EtcdError {
 
   public static let memoryFullRemedy = "delete keys and run `compact`, or give the node more memory"
 
+  public static let responseTooLargeText = "the response is too large to read into memory"
+  public static let fewerKeysRemedy =
+    "select fewer keys; `export` and a plain `get --prefix` can read any number, because they read in pages"
+
   public var isMemoryFull: Bool { message.hasPrefix(Self.memoryFullText) }
 }

@@ -1,9 +1,19 @@
 import EtcdAPI
 import EtcdState
+import Platform
 
 extension EtcdNode {
   public func range(_ request: RangeRequest, by caller: Caller, then: @escaping Completion<RangeResponse>) {
-    find(request, by: caller) { then($0.map { $0.response }) }
+    find(request, by: caller) { then($0.flatMap(Self.copyIfItFits)) }
+  }
+
+  private static func copyIfItFits(_ found: FoundKeys) -> Result<RangeResponse, EtcdError> {
+    let size = 2 * found.memoryByteCount  // Printing makes another copy.
+    // Skip the expensive measurement for a response that fits beside a full store.
+    guard size > SizeLimit.heap.bytes / 16, found.keyCount > 1 else { return .success(found.response) }
+    let limit = SizeLimit.remaining()
+    if size <= limit.bytes { return .success(found.response) }
+    return .failure(.tooLarge("the response", for: limit, remedy: EtcdError.fewerKeysRemedy))
   }
 
   /// Reads a range like ``range(_:by:then:)``, but doesn't copy the keys into a response.

@@ -1,5 +1,7 @@
 import EtcdAPI
+import Keyspace
 import ShellCore
+import ShellInput
 import ShellLanguage
 import ShellOutput
 import StoredValues
@@ -23,6 +25,7 @@ struct GetPrinter {
   private let isOneKey: Bool
   private var hasPrinted = false
   private var heldBack: [KeyValue] = []
+  private var heldBackMeter: InputMeter?
   private var unprintedYAML: [[UInt8]] = []
 
   /// Chooses the form of the output. Throws if the flags don't suit the output format or the pipeline.
@@ -63,6 +66,9 @@ struct GetPrinter {
   /// Prints the pages of a range as they come, unless a table or the variable of a `let` needs all keys together.
   mutating func add(page: RangeResponse) async throws {
     if form == .table || invocation.console.result != nil {
+      var meter = heldBackMeter ?? InputMeter("the result", limit: .remaining(), remedy: EtcdError.fewerKeysRemedy)
+      for kv in page.kvs { try meter.add(key: kv.key.count, value: kv.value.count) }
+      heldBackMeter = meter
       heldBack += page.kvs
     } else if invocation.format == .yaml, options.content != .keys {
       try await renderYAML(of: page.kvs)
@@ -76,6 +82,12 @@ struct GetPrinter {
     flushYAML()
     var rest = response
     if !heldBack.isEmpty { rest.kvs = heldBack }
+    // With --hex, the text is four times as large as the response, so print a few keys at a time.
+    if invocation.isHex, invocation.format == .simple, form == .response, invocation.console.result == nil {
+      for keys in exchange(&rest.kvs, with: []).chunks(of: 16) {
+        try await print(.with { $0.kvs = Array(keys) }, isLast: false)
+      }
+    }
     try await print(rest, isLast: true)
   }
 

@@ -31,6 +31,7 @@ struct NameSearch {
     var pages = invocation.scan(KeyRange(prefix: isNarrower ? pattern.head : prefix), keysOnly: true)
     while let page = try await pages.next() {
       for kv in page {
+        try checkDirectoriesFit(of: kv.key)
         for directory in DirectoryPath.directories(of: kv.key, notContaining: previous)
         where directoryPattern.matches(folded(directory)) {
           visit(directory, true)

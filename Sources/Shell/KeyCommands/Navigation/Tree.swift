@@ -40,6 +40,7 @@ extension Command {
       while let page = try await pages.next() {
         for kv in page {
           let entry = depth > 0 ? DirectoryPath.entry(of: kv.key, below: root, depth: depth) : kv.key
+          try checkDirectoriesFit(of: entry)
           if entry != last { show(entry, isKey: entry == kv.key) }
           last = entry
         }
@@ -55,10 +56,11 @@ extension Etcd {
   /// Visits the entries of several levels below a prefix, each directory before its contents.
   fileprivate func eachEntry(
     below prefix: Data, at revision: Int64, depth: Int64, _ body: (Data, _ isKey: Bool) -> Void
-  ) async throws(EtcdError) {
+  ) async throws {
     var lister = DirectoryLister(below: prefix, on: self, at: revision, depth: depth)
     var previous = prefix
     while let entry = try await lister.next() {
+      try checkDirectoriesFit(of: entry.name)
       for directory in DirectoryPath.directories(of: entry.name, notContaining: previous) { body(directory, false) }
       if !entry.isDirectory { body(entry.name, true) }
       previous = entry.name
