@@ -24,6 +24,13 @@ struct LogRuleTests {
 
   private func warning(in line: String) -> LoggedWarning? { LoggedWarning(LogEntry(line)) }
 
+  @Test("A certificate with a name that isn't allowed leads to the flag")
+  func nameNotAllowed() {
+    let refusal = scene(
+      "rejected connection on peer endpoint", error: "client certificate authentication failed", secondsAgo: [0])
+    #expect(refusal.advice.contains("--peer-cert-allowed-cn"))
+  }
+
   @Test("Failed handshakes are a warning while they recur, and otherwise a note")
   func rejections() throws {
     let ongoing = scene("rejected connection on client endpoint", error: expired, secondsAgo: [2000, 1500, 0])

@@ -55,6 +55,13 @@ struct ProcessRuleTests {
     #expect(two.commands == [] && two.advice.contains("export"))
   }
 
+  @Test func inodes() {
+    #expect(scene(MemberStorage(freeInodes: 1000), on: "b").findings == [])
+    #expect(scene(MemberStorage(freeInodes: 3), on: "b").diagnosis.severity == .warning)
+    let full = scene(MemberStorage(freeForDatabase: 200_000_000, freeInodes: 0), on: "b")
+    #expect(full.findings == ["disk-space b"] && full.diagnosis.verdict == .degraded)
+  }
+
   @Test func diskSpace() {
     var roomy = scene(MemberStorage(freeForDatabase: 200_000_000, freeForWAL: 200_000_000), on: "b")
     #expect(roomy.findings == [])

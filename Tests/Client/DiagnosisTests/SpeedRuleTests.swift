@@ -81,6 +81,20 @@ struct SpeedRuleTests {
     #expect(scene.findings == [])
   }
 
+  @Test("On a link that the downloads have filled, pauses are unknown, and a check without findings stays healthy")
+  func filledLink() {
+    var scene = sampled(1, 1, 1)
+    for name in ["a", "b", "c"] {
+      scene[name].metrics = Scene.page(name, Scene.connections(to: ["a", "b", "c"].filter { $0 != name }))
+      scene[name].metrics?.downloadTime = .seconds(2)
+    }
+    #expect(scene.findings == [])
+    scene.time("a", network: 1...400, read: 1...400, write: 3...400)
+    #expect(scene.findings == ["member-unknown a"] && scene.commands == [] && scene.diagnosis.verdict == .unknown)
+    scene.stop("c")
+    #expect(scene.diagnosis.verdict == .degraded)
+  }
+
   @Test("A client that is itself kept waiting doesn't blame the cluster for that")
   func busyClient() {
     var scene = sampled(1, 400, 2)

@@ -32,6 +32,16 @@ struct ReverseProxyTests {
     }
   }
 
+  @Test("Overlapping calls finish behind a proxy that ends each connection after one request")
+  func oneRequestPerConnection() async throws {
+    let server = try await RealEtcd.start()
+    let puts = (1...300).map { "put /k\($0) v --ttl 10m" }
+    #expect(try await server.etch(input: puts.joined(separator: "\n")).status == 0)
+    let proxy = try await ReverseProxy.start(.nginx, before: server.clientPort, settings: "keepalive_requests 1;")
+    let export = try await etch(["--endpoints", proxy.clientURL, "export", "/"], environment: .defaultTimeouts)
+    #expect(export.status == 0 && export.text.split(separator: "\n").count == 600, "\(export)")
+  }
+
   @Test("A watch reports that the proxy has had no member for long, and when it has one again")
   func outage() async throws {
     let server = try await RealEtcd.start()

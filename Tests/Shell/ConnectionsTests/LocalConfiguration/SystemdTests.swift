@@ -52,6 +52,39 @@ struct SystemdTests {
     }
   }
 
+  @Test("A path with a variable that the unit doesn't set is refused where it is needed")
+  func unknownVariable() async throws {
+    try machine.write(
+      """
+      [Service]
+      StateDirectory=etcd
+      ExecStart=/usr/bin/etcd --name a${UNSET} ${MORE} --data-dir ${STATE_DIRECTORY}/data \\
+        --listen-client-urls https://127.0.0.1:1 --trusted-ca-file=${CREDENTIALS_DIRECTORY}/ca.pem
+      """, to: "/etc/systemd/system/etcd.service")
+    let found = try #require(try await cluster().installation)
+    #expect(found.name == "a" && found.dataDirectory == nil)
+
+    let snapshot = machine.root.file("b.db")
+    _ = try await etch("--nodes", "1", "-c", "put a 1", "-c", "snapshot save \(snapshot)")
+    let restore = ["snapshot", "restore", snapshot, "--member", "node-1", "--dry-run"]
+    let refused = try await machine.etch(restore)
+    #expect(refused.status != 0 && refused.errorText.contains("cannot evaluate ${STATE_DIRECTORY}/data"), "\(refused)")
+    let named = try await machine.etch(restore + ["--data-dir", machine.root.file("data")])
+    #expect(named.status == 0, "\(named)")
+
+    let withoutCA = try await machine.etch(["--local", "get", "a"])
+    #expect(withoutCA.errorText.contains("cannot evaluate ${CREDENTIALS_DIRECTORY}/ca.pem"), "\(withoutCA)")
+    let withCA = try await machine.etch(["--local", "--cacert", "absent.pem", "get", "a"])
+    #expect(withCA.errorText.contains("absent.pem") && !withCA.errorText.contains("evaluate"), "\(withCA)")
+  }
+
+  @Test("An empty line ends a continued line, and a comment doesn't")
+  func continuation() throws {
+    let unit = SystemdUnit("[Service]\nExecStart=etcd \\\n# note\n --name a \\\n\nEnvironment=ETCD_DATA_DIR=/d")
+    let file = try unit.configuration(with: [])
+    #expect(file.flags == ["name": "a"] && file[etcdFlag: "data-dir"] == "/d")
+  }
+
   @Test("Drop-ins apply in order of name, and only within [Service]")
   func dropIns() async throws {
     let steps = [

@@ -1,4 +1,4 @@
-# A copy of a running member's database file is recent, and a restore says if the WAL beside the file has more
+# A copy of a running member's database file is recent, and a restore is refused if the WAL beside the file has more
 
 start n1
 etcdctl put early copied
@@ -9,7 +9,14 @@ crash n1
 # On a slow machine, another checkpoint may have followed.
 cp copy.db n1/member/snap/db
 
-expect 'n1 has newer entries' etch --warnings-as-errors snapshot restore n1/member/snap/db --skip-hash-check \
-  --data-dir incomplete --initial-cluster "default=$(peer n2)" --initial-advertise-peer-urls "$(peer n2)"
-etch --from-snapshot n1 snapshot save latest.db
-expect logged etch --from-snapshot latest.db get late
+refuse 'n1 has newer entries' etch snapshot restore n1/member/snap/db --skip-hash-check --data-dir complete
+[ ! -e complete ]
+sed -n 's/^ *run: *//p' <<<"$output" >steps
+bash -e steps
+expect logged etch --data-dir complete get late
+
+# The file alone
+etch snapshot restore copy.db --skip-hash-check --data-dir alone
+expect copied etch --data-dir alone get early
+etcdutl snapshot restore n1/member/snap/db --skip-hash-check --data-dir as-in-etcd
+refuse 'Key not found' etch --data-dir as-in-etcd get late
