@@ -89,6 +89,7 @@ extension Command {
     flags: [peerURLs],
     details: """
       Specify the member by name or ID. Pass the new peer URLs as the second argument or with --peer-urls.
+      A URL that a member advertises to clients needs --yes.
       """,
     examples: ["member update node-b --peer-urls http://10.0.0.3:2380"], effects: .administers,
     output: .memberChange, arityMessage: "member ID is not provided",
