@@ -19,7 +19,7 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
   var lostLeaderExpiry = 0
   var requests = PendingRequests<Request>()
   var reads: PendingReads<Reader>
-  private var retention = LogRetention()
+  private var retention: LogRetention
   /// Other members' proposals that arrived while no leader could take them. They are retried later, because Raft would
   /// drop them silently and leave the clients of etcd members waiting until they time out.
   var heldPeerProposals: [RaftMessage] = []
@@ -65,8 +65,9 @@ public struct Replica<Request: Identifiable & Sendable, Reader: Sendable>: Senda
   }
 
   /// - Parameter seed: the start of the numbering of read-index requests, so that they differ from an earlier run's.
-  public init(_ raft: Raft, timeouts: Timeouts, seed: UInt64) {
+  public init(_ raft: Raft, timeouts: Timeouts, seed: UInt64, retention: LogRetention = LogRetention()) {
     self.raft = raft
+    self.retention = retention
     self.timeouts = timeouts
     reads = PendingReads(member: raft.id, seed: seed)
   }

@@ -152,8 +152,8 @@ extension EtcdNode {
       runtime: environment.runtime, metrics: metrics)
     stateMachine.recoverTokens(from: log.earlierEntries)
     let replicator = Replicator(
-      Replica(raft, timeouts: configuration.timeouts, seed: environment.seed), applyingTo: stateMachine,
-      storage: storage)
+      Replica(raft, timeouts: configuration.timeouts, seed: environment.seed, retention: configuration.logRetention),
+      applyingTo: stateMachine, storage: storage)
     let node = EtcdNode(
       stateMachine, replicator: replicator, identity: identity, environment: environment,
       brokenLogCopy: recovered.brokenLogCopy)

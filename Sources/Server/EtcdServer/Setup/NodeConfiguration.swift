@@ -1,6 +1,7 @@
 import EtcdAPI
 import Logging
 import Platform
+import Replication
 
 /// The settings of a node. The defaults are etcd's.
 public struct NodeConfiguration: Sendable {
@@ -111,6 +112,8 @@ public enum AutoCompaction: Sendable, Equatable {
 extension NodeConfiguration {
   /// How long a request may wait for agreement. As in etcd, that includes time for the disk and for two elections.
   var requestTimeout: Duration { .seconds(5) + electionTimeout * 2 }
+
+  var logRetention: LogRetention { LogRetention(memory: memoryBytes) }
 
   /// The shortest time to live of a lease in seconds. By etcd's rule, it is one and a half election timeouts, so that
   /// leases outlive an election.

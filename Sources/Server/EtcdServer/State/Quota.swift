@@ -1,7 +1,6 @@
 import EtcdAPI
 import EtcdState
 import Logging
-import Replication
 
 /// Limits the size of the database by etcd's rule (server/etcdserver/quota.go).
 ///
@@ -27,7 +26,7 @@ struct Quota: Sendable {
     isEmbedded = configuration.isEmbedded
     var memory = configuration.memoryBytes
     // A node with a log also keeps up to two chunks of its entries in memory.
-    if case .folder = configuration.durability { memory = max(memory - 2 * LogRetention.byteCount, memory / 3) }
+    if case .folder = configuration.durability { memory -= 2 * configuration.logRetention.byteCount }
     memoryLimit = configuration.quotaBackendBytes == 0 ? memory : .max
   }
 
@@ -38,8 +37,7 @@ struct Quota: Sendable {
 
   /// The bytes that writes may still add, while leaving enough to delete every key.
   func memoryRoom(in state: borrowing ClusterState) -> Int64 {
-    let room = memoryLimit - state.store.memoryByteCount - state.store.keyCount * Self.bytesPerDeletion
-    return Int64(room)
+    Int64(memoryLimit - state.store.memoryByteCount - state.store.keyCount * Self.bytesPerDeletion)
   }
 }
 

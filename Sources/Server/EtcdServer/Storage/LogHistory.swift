@@ -15,6 +15,7 @@ package struct LogHistory {
   /// The last entries up to the checkpoint that are still in the log, without a gap. They are kept so that, after a
   /// restart, a member that lags behind can catch up without a snapshot.
   private(set) var earlierEntries: [RaftEntry] = []
+  private var bytesSinceTrim = 0  // What `earlierEntries` has gained since it was last trimmed.
   package private(set) var hardState = RaftHardState()
   private(set) var identity: LogMetadata?
   private(set) var byteCount = 0  // The encoded size of the entries read after the checkpoint.
@@ -85,14 +86,7 @@ package struct LogHistory {
     }
     // Keep the earlier entries only if they reach the checkpoint, and only the newest within the retention limits.
     if earlierEntries.last?.index != position.index { earlierEntries = [] }
-    var earlierBytes = 0
-    var keptCount = 0
-    for entry in earlierEntries.suffix(LogRetention.entryCount).reversed() {
-      earlierBytes += entry.data.count
-      if earlierBytes > LogRetention.byteCount { break }
-      keptCount += 1
-    }
-    earlierEntries.removeFirst(earlierEntries.count - keptCount)
+    trimEarlierEntries()
     // A checkpoint contains only committed entries, even if the log doesn't say so yet.
     hardState.commit = max(hardState.commit, position.index)
     guard hardState.commit <= max(end, position.index) else {
@@ -162,7 +156,22 @@ package struct LogHistory {
     }
     earlierEntries.append(entry)
     // Trim in batches, because each removal from the front moves all remaining entries.
-    if earlierEntries.count > 2 * LogRetention.entryCount { earlierEntries.removeFirst(LogRetention.entryCount) }
+    bytesSinceTrim += entry.data.count
+    if earlierEntries.count > 2 * LogRetention.entryCount || bytesSinceTrim > retainedBytes { trimEarlierEntries() }
+  }
+
+  private var retainedBytes: Int { LogRetention(memory: limit.bytes).byteCount }
+
+  private mutating func trimEarlierEntries() {
+    var earlierBytes = 0
+    var keptCount = 0
+    for entry in earlierEntries.suffix(LogRetention.entryCount).reversed() {
+      earlierBytes += entry.data.count
+      if earlierBytes > retainedBytes { break }
+      keptCount += 1
+    }
+    earlierEntries.removeFirst(earlierEntries.count - keptCount)
+    bytesSinceTrim = 0
   }
 
   private mutating func forgetEntries() {
