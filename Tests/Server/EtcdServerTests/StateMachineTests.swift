@@ -42,6 +42,33 @@ import Testing
     #expect(try stateMachine().apply(grant(1)).leaseExpiry == nil)
   }
 
+  @Test(
+    "Only a sole member without a quota refuses writes for lack of memory, until a compaction frees some",
+    arguments: [(members: 1, quota: 0, refuses: true), (1, 1 << 30, false), (2, 0, false)])
+  func memoryLimit(members: Int, quota: Int, refuses: Bool) throws {
+    var configuration = NodeConfiguration.inMemory
+    configuration.memoryBytes = 1 << 20
+    configuration.quotaBackendBytes = Int64(quota)
+    var state = ClusterState()
+    state.membership = Membership(
+      members: (1...members).map { id in .with { $0.id = UInt64(id) } }, removed: [], clusterVersion: "")
+    func decision(on command: LogCommand) -> ProposalGate.Decision {
+      var gate = ProposalGate(Quota(configuration), size: Int64(Checkpoint.estimatedSize(of: state)), state)
+      return gate.decide(command, by: .root)
+    }
+    let put = LogCommand.put(PutRequest("a", String(repeating: "x", count: 100_000)))
+    for _ in 1...10 {
+      #expect(decision(on: put) == .admit)
+      _ = state.apply(put, by: .root)
+    }
+    #expect(decision(on: put) == (refuses ? .refuse(.memoryFull(limit: 1 << 20)) : .admit))
+    let compaction = LogCommand.compaction(.with { $0.revision = state.store.revision })
+    #expect(decision(on: .deleteRange(DeleteRangeRequest("a"))) == .admit && decision(on: compaction) == .admit)
+    _ = state.apply(compaction, by: .root)
+    _ = state.sweep(visiting: .max)
+    #expect(decision(on: put) == .admit)
+  }
+
   @Test("A full database raises the alarm once, and admits deletions")
   func quota() throws {
     var gate = try stateMachine(quota: 1).proposalGate
