@@ -132,7 +132,8 @@ extension EtcdError {
     case let user? where self.is(.authFailed) && user.contains(":"):
       // Don't show the name, because the part after the colon may have been meant as the password.
       return explained(
-        cause: "the user doesn't exist, or the password is wrong; beside a separate password, a colon is part of the name",
+        cause:
+          "the user doesn't exist, or the password is wrong; beside a separate password, a colon is part of the name",
         remedy: "pass either NAME:PASSWORD, or the name and the password separately")
     case let user? where self.is(.authFailed):
       return explained(

@@ -14,7 +14,8 @@ final class PrivatePortGuard: Sendable {
     guard SocketOwner.isSupported else {
       throw EtcdError(
         .invalidArgument, "cannot keep the embedded node's port private",
-        cause: "this system doesn't tell which user connects, so every user of the machine could read and change the keys",
+        cause:
+          "this system doesn't tell which user connects, so every user of the machine could read and change the keys",
         remedy: "to open the port anyway, add `--listen 0`")
     }
     self.report = report

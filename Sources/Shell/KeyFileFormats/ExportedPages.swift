@@ -65,7 +65,8 @@ package struct ExportedPages {
   package mutating func allKeys() async throws -> [KeyValue] {
     var keys: [KeyValue] = []
     var meter = InputMeter(
-      "the export", limit: .remaining(), remedy: "export fewer keys, or omit --format and --nested to export any number")
+      "the export", limit: .remaining(), remedy: "export fewer keys, or omit --format and --nested to export any number"
+    )
     while let page = try await nextKeys() {
       for kv in page {
         try meter.add(values: 2)

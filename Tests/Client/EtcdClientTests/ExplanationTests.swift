@@ -33,14 +33,17 @@ struct ExplanationTests {
     #expect(EtcdError(status, write).cause == "the connection was lost")
   }
 
-  @Test("A learner's refusal is transient, whatever its code", arguments: [GRPCStatus.Code.unavailable, .failedPrecondition])
+  @Test(
+    "A learner's refusal is transient, whatever its code",
+    arguments: [GRPCStatus.Code.unavailable, .failedPrecondition])
   func learner(code: GRPCStatus.Code) {
     #expect(EtcdError(GRPCStatus(code, EtcdError.notSupportedForLearner.message), write).code == .unavailable)
   }
 
   @Test("A write whose response is too large is reported as applied")
   func largeResponse() {
-    let status = GRPCStatus(.resourceExhausted, "too large", origin: .local(.messageRefused, mayHaveBeenProcessed: true))
+    let status = GRPCStatus(
+      .resourceExhausted, "too large", origin: .local(.messageRefused, mayHaveBeenProcessed: true))
     #expect(EtcdError(status, read).message == EtcdError.responseTooLargeText)
     #expect(EtcdError(status, write).message.hasPrefix("the request was applied"))
   }

@@ -33,7 +33,8 @@
       #expect(repair.text.hasPrefix("/app/k000001\n") && repair.text.contains("1000 new"), "\(repair)")
     }
 
-    @Test("tree and find refuse a key whose directories don't fit", arguments: ["tree", "tree --depth 200000", "find a/"])
+    @Test(
+      "tree and find refuse a key whose directories don't fit", arguments: ["tree", "tree --depth 200000", "find a/"])
     func deepKey(command: String) async throws {
       try folder.write("put \(String(repeating: "a/", count: 100_000)) 1\n\(command)\n", to: "script")
       let output = try await bash("small --nodes 1 -f script")
@@ -104,7 +105,8 @@
       try #require(filling.status == 0, "\(filling)")
       for line in Self.largeReads {
         let output = try await bash(
-          "export ETCDCTL_ENDPOINTS=\(server.clientURL) ETCDCTL_COMMAND_TIMEOUT=60s; ulimit -t 10; small \(line) >/dev/null")
+          "export ETCDCTL_ENDPOINTS=\(server.clientURL) ETCDCTL_COMMAND_TIMEOUT=60s; ulimit -t 10; small \(line) >/dev/null"
+        )
         let isRefused = [1, 3].contains(output.status) && output.errorText.contains("memory available to etch")
         #expect(output.status == 0 || isRefused, "\(line): \(output)")
         if line.hasSuffix("big.ndjson") { #expect(output.status == 0, "a sorted export needs no memory: \(output)") }

@@ -22,7 +22,8 @@ package struct PeerURLWarning: Sendable {
       // Unix sockets have no host and port to compare.
       guard url.hasPrefix("http"), let owner = members.first(where: { $0.hasAddress(url) }) else { return nil }
       return PeerURLWarning(
-        text: "the peer URL \(url) is also the client URL of \(owner.title); a client port does not accept Raft traffic",
+        text:
+          "the peer URL \(url) is also the client URL of \(owner.title); a client port does not accept Raft traffic",
         isMistake: true)
     }
   }

@@ -46,7 +46,8 @@ public struct Backup: Sendable {
   public func checkRoom(forCopies count: Int) throws(EtcdError) {
     let limit = SizeLimit.remaining()
     guard count * max(state.store.memoryByteCount, state.store.byteCount) > limit.bytes else { return }
-    throw .tooLarge("another copy of the data", for: limit, remedy: "omit --nodes and --data-dir, or use `snapshot restore`")
+    throw .tooLarge(
+      "another copy of the data", for: limit, remedy: "omit --nodes and --data-dir, or use `snapshot restore`")
   }
 
   /// Creates the data directory of a member of a new cluster.

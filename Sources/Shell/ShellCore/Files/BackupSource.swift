@@ -41,7 +41,8 @@ public struct BackupSource: Sendable {
     let copy = try disk.open(path, .create)
     var size = 0
     var meter = InputMeter(
-      path, limit: .database, remedy: "save the snapshot to a file, which may be twice as large, or give etch more memory")
+      path, limit: .database,
+      remedy: "save the snapshot to a file, which may be twice as large, or give etch more memory")
     while let piece = try await file.next() {
       try meter.add(bytes: piece.count)
       try copy.write(piece, at: size)

@@ -25,7 +25,9 @@ struct SystemdUnit {
   /// Adds the lines of the unit, or of a drop-in file. An empty value resets its setting.
   mutating func add(_ text: String) {
     // Keep the empty lines, because one ends a line that a backslash continues.
-    let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { $0.trimmingWhitespace() }
+    let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map {
+      $0.trimmingWhitespace()
+    }
     let withoutComments = lines.filter { !$0.hasPrefix("#") && !$0.hasPrefix(";") }.joined(separator: "\n")
     var isInService = false
     for line in withoutComments.replacing("\\\n", with: " ").split(separator: "\n") {
