@@ -280,7 +280,7 @@ struct MemberRuleTests {
   }
 
   @Test(
-    "After lost pages and a stall of the link, a member that returns its status is excused", arguments: [false, true],
+    "After lost pages, a timeout is excused if the member returns its status", arguments: [false, true],
     [false, true])
   func recoveringLink(hasStalled: Bool, returnsStatus: Bool) {
     var scene = Scene()
@@ -290,11 +290,9 @@ struct MemberRuleTests {
     let timeout = EtcdError(.deadlineExceeded, "timed out")
     scene["c"].write = .failure(timeout)
     if !returnsStatus { scene["c"] = Probe(endpoint: "c:2379", member: Scene.member("c"), failure: timeout) }
-    #expect(scene.diagnosis.verdict == (hasStalled && returnsStatus ? .unknown : .degraded))
-    let leaderless = scene.with { $0.cutOff("c") }["c"]
-    scene.window?.initialProbes[2] = leaderless
-    scene.window?.initialProbes[2].write = nil
-    if returnsStatus { #expect(scene.diagnosis.verdict == .degraded, "a member without a leader never worked") }
+    #expect(scene.diagnosis.verdict == (returnsStatus ? .unknown : .degraded))
+    scene.cutOff("c")
+    #expect(scene.diagnosis.verdict == .degraded, "no link explains a member without a leader")
   }
 
   @Test(
