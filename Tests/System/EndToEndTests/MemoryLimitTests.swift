@@ -48,6 +48,8 @@
       snapshot restore big.db --data-dir restored
       hashkv big.db
       defrag --data-dir restored
+      check v2store --data-dir restored
+      migrate --data-dir restored --target-version 3.5 --force
       --from-snapshot big.db get a
       --from-snapshot big.db --salvage get a
       --from-snapshot big.db --nodes 3 get a
@@ -90,7 +92,7 @@
 
     @Test("Every command that reads keys or a file has a line with much data, or is known to read little")
     func commandTable() {
-      let readsLittle: Set<String> = []
+      let readsLittle: Set = ["assert", "browse", "lease of", "mkdir", "rmdir"]
       let readers = CommandTable.standard.commands.filter { command in
         command.effects.contains(.readsKeys) || (command.place == .offline && command.group == .maintenance)
       }

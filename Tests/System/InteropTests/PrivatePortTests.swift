@@ -57,10 +57,10 @@ struct PrivatePortTests {
     let python = #"""
       import grpc, os
       channel = grpc.insecure_channel(os.environ["ETCH_ENDPOINTS"].removeprefix("http://"))
-      print(channel.unary_unary("/etcdserverpb.KV/Range")(b"\x0a\x01a", timeout=60)[-6:].decode())
+      print(channel.unary_unary("/etcdserverpb.KV/Range")(b"\x0a\x01a", timeout=60).count(b"secret"))
       """#
     let root = try await run("etcdctl get a --print-value-only; python3 -c '\(python)'; \(Self.read)")
-    #expect(root.text.hasPrefix("secret\nsecret\n") && root.text.contains(Self.storedValue), "\(root)")
+    #expect(root.text.hasPrefix("secret\n1\n") && root.text.contains(Self.storedValue), "\(root)")
 
     // The other user may be unable to reach the build folder, so it gets the program through a descriptor.
     let ordinary = try await folder.bash(
