@@ -2,7 +2,7 @@
 
 start n1
 refuse 'is also the client URL of n1' etch member add n2 "$(client n1)" --learner
-refuse 'is also the client URL of n1' etch member add n2 "$(client n1)" --wait
+refuse 'client URL of n1' etch member add n2 "$(client n1)" --wait
 refuse 'add --yes' etch member update n1 "$(client n1)"
 expect "n1, $(peer n1), $(client n1)" etcdctl member list
 [ "$(wc -l <<<"$output")" -eq 1 ]

@@ -12,8 +12,10 @@ etcdctl auth enable
 expect OK etch --user system:app --password Pw12345 put a 1
 expect OK env ETCDCTL_USER=system:app ETCDCTL_PASSWORD=Pw12345 etcdctl put a 1
 expect OK etch --user root:secret -c 'login system:app --password Pw12345' -c 'put a 1'
-# shellcheck disable=SC2016  # The program's shell expands the variable.
-expect OK etch --user system:app --password Pw12345 -c '!etch --endpoints "$ETCH_ENDPOINTS" put a 1'
+etch --endpoints "$(client n1)" --user system:app --password Pw12345 watch a --rev 1 -- \
+  etch --endpoints "$(client n1)" put inherited login &
+await login etch --user root:secret get inherited
+kill $!
 refuse 'a colon is part of the name' etch --user root:secret --password secret get a
 [[ $output != *secret* ]]
 
