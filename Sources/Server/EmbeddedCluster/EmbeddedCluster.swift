@@ -1,6 +1,7 @@
 import DiskIO
 import EtcdAPI
 import EtcdServer
+import Platform
 import Synchronization
 
 /// Several real nodes in this process, on a network whose faults can be controlled. Clients use it as an `Etcd`, and
@@ -128,6 +129,16 @@ public final class EmbeddedCluster: Sendable {
   /// The URLs at which other processes reach the nodes.
   public var urls: [String] { registry.read { state in state.slots.flatMap { $0.process?.urls ?? [] } } }
 
+  /// One node's part of the memory.
+  private func share(of memory: Int) -> Int {
+    // Each further node has five threads, whose stacks of 8 MiB count in full against `ulimit`.
+    let countsStacks = min(ResourceLimit.addressSpace.current, ResourceLimit.dataSize.current) < Int.max
+    let stacks = countsStacks ? (nodeCount - 1) * (40 << 20) : 0
+    // Without a directory, the memory also holds the WAL and the database file.
+    let copiesPerNode = configuration.folder == nil ? 3 : 1
+    return max(memory - stacks, memory / 16) / (nodeCount * copiesPerNode)
+  }
+
   /// Starts the node in a slot.
   func launch(_ name: String, _ bootstrap: ClusterBootstrap, peerURLs: [String]? = nil) async throws(EtcdError) {
     guard let number = registry.read({ $0[name]?.number }) else { return }
@@ -139,8 +150,7 @@ public final class EmbeddedCluster: Sendable {
     node.clientURLs = urls
     node.publishesAttributes = true
     node.bootstrap = bootstrap
-    // The nodes share the memory. Without a directory, it also holds their WAL and database files.
-    node.memoryBytes /= nodeCount * (configuration.folder == nil ? 3 : 1)
+    node.memoryBytes = share(of: node.memoryBytes)
     let process = try await NodeProcess(
       node, on: folder.disk, network, runtime, openPorts: configuration.openPorts
     ) { [weak self] error in
