@@ -12,7 +12,7 @@ etcdctl auth enable
 expect OK etch --user system:app --password Pw12345 put a 1
 expect OK env ETCDCTL_USER=system:app ETCDCTL_PASSWORD=Pw12345 etcdctl put a 1
 expect OK etch --user root:secret -c 'login system:app --password Pw12345' -c 'put a 1'
-etch --endpoints "$(client n1)" --user system:app --password Pw12345 watch a --rev 1 -- \
+etch --endpoints "$(client n1)" --user system:app --password Pw12345 watch a --settle 100ms -- \
   etch --endpoints "$(client n1)" put inherited login &
 await login etch --user root:secret get inherited
 kill $!
