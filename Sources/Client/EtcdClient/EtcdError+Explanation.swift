@@ -1,5 +1,6 @@
 import EtcdAPI
 import GRPCWire
+import Platform
 
 /// The facts about a failed call that its error message uses.
 struct CallFacts: Sendable {
@@ -15,6 +16,9 @@ extension EtcdError {
   init(_ status: GRPCStatus, _ facts: CallFacts) {
     let code = Code(rawValue: status.code.rawValue) ?? .unknown
     switch status.origin {
+    case .peer where status.message == EtcdError.notSupportedForLearner.message:
+      // Since etcd 3.6 the code is `failedPrecondition`, although another member can still serve the call.
+      self = EtcdError.notSupportedForLearner.explained(facts)
     case .peer:
       self = EtcdError(code, status.message).explained(facts)
     case .local(.cancelled, _):
@@ -25,12 +29,22 @@ extension EtcdError {
       self = .broken(status, facts)
     case .local(.httpStatus(let number), _):
       self = .fromProxy(number, code, facts) ?? .notEtcd(status, code, facts)
+    case .local(.messageRefused, _) where code == .resourceExhausted:
+      self = .responseTooLarge(for: .response, afterWrite: facts.isWrite)
     case .local(.notGRPC, _):
       self = .notEtcd(status, code, facts)
     case .local:
       self = EtcdError(
         code, status.message, cause: "the request to \(facts.endpoint) was interrupted when its connection closed")
     }
+  }
+
+  /// After a write, the message differs, so that callers don't take it for a refusal and send the write again.
+  static func responseTooLarge(for limit: SizeLimit, afterWrite: Bool = false) -> EtcdError {
+    EtcdError(
+      .resourceExhausted,
+      afterWrite ? "the request was applied, but its response is too large to read into memory" : responseTooLargeText,
+      cause: limit.refusalCause, remedy: fewerKeysRemedy)
   }
 
   private static func broken(_ status: GRPCStatus, _ facts: CallFacts) -> EtcdError {
@@ -104,6 +118,7 @@ extension EtcdError {
     }
     if self.is(.downgradeUnsupported) { return .downgradeUnsupported }
     if self.is(.leaseNotFound) { return .leaseNotFound }
+    if isMemoryFull { return explained(remedy: EtcdError.memoryFullRemedy) }
     if self.is(.noSpace) {
       return .quotaExceeded(
         cause: "the database reached its quota (--quota-backend-bytes), so the cluster accepts no more writes")
@@ -114,6 +129,12 @@ extension EtcdError {
       return explained(
         cause: "authentication is enabled at \(facts.endpoint), but no user was specified",
         remedy: "log in with --user NAME[:PASSWORD]")
+    case let user? where self.is(.authFailed) && user.contains(":"):
+      // Don't show the name, because the part after the colon may have been meant as the password.
+      return explained(
+        cause:
+          "the user doesn't exist, or the password is wrong; beside a separate password, a colon is part of the name",
+        remedy: "pass either NAME:PASSWORD, or the name and the password separately")
     case let user? where self.is(.authFailed):
       return explained(
         cause: "user '\(user)' doesn't exist, or the password is wrong",

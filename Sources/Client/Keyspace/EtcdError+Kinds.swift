@@ -6,13 +6,14 @@ extension EtcdError {
   package var isRefusal: Bool {
     switch code {
     case .invalidArgument, .notFound, .permissionDenied, .failedPrecondition, .outOfRange, .unauthenticated: true
-    default: isTooLarge || self.is(.tooManyRequests)
+    default: isTooLarge || isMemoryFull || self.is(.tooManyRequests)
     }
   }
 
   /// True if a request was too large for etcd, gRPC or a proxy, or if a response was too large for this client.
   package var isTooLarge: Bool {
     message.contains("request is too large") || message.contains("message larger than max")
+      || message == Self.responseTooLargeText
   }
 
   /// True if NOSPACE or CORRUPT is raised.

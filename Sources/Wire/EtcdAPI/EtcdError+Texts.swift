@@ -110,3 +110,20 @@ extension EtcdError {
     cause: "a cluster can't be downgraded while any of its members runs etch",
     remedy: "first switch the members that run etch to the cluster's current etcd release; see `help clusters`")
 }
+
+extension EtcdError {
+  private static let memoryFullText = "etcdserver: the keys and their history have reached the memory limit"
+
+  /// etch's refusal of a write that doesn't fit in memory. Unlike ``noSpace``, it raises no alarm.
+  public static func memoryFull(limit: Int) -> EtcdError {
+    EtcdError(.resourceExhausted, "\(memoryFullText) of \(limit >> 20) MiB", remedy: memoryFullRemedy)
+  }
+
+  public static let memoryFullRemedy = "delete keys and run `compact`, or give the node more memory"
+
+  public static let responseTooLargeText = "the response is too large to read into memory"
+  public static let fewerKeysRemedy =
+    "select fewer keys; `export` and a plain `get --prefix` can read any number, because they read in pages"
+
+  public var isMemoryFull: Bool { message.hasPrefix(Self.memoryFullText) }
+}

@@ -1,5 +1,7 @@
 import EtcdAPI
 import Logging
+import Platform
+import Replication
 
 /// The settings of a node. The defaults are etcd's.
 public struct NodeConfiguration: Sendable {
@@ -52,6 +54,8 @@ public struct NodeConfiguration: Sendable {
   /// How often the leader compares the hashes of compacted history with those of the other members; nil: never.
   public var compactionHashInterval: Duration?
 
+  /// Whether leases run out. If false, each keeps its full TTL.
+  public var expiresLeases = true
   /// How often the leader writes into the log how long leases have left; nil: never.
   public var leaseCheckpointInterval: Duration?
 
@@ -59,6 +63,8 @@ public struct NodeConfiguration: Sendable {
 
   /// The largest size of the database in bytes. 0 means ``defaultQuotaBackendBytes``, a negative number means no limit.
   public var quotaBackendBytes: Int64 = 0
+  /// The memory for this node's keys and log, in bytes. It limits writes only if ``quotaBackendBytes`` is 0.
+  public var memoryBytes = SizeLimit.store.bytes
   /// The largest size of a request in the log, in bytes.
   public var maxRequestBytes = 1_572_864
   /// The largest number of operations in a transaction, with its nested ones.
@@ -106,6 +112,8 @@ public enum AutoCompaction: Sendable, Equatable {
 extension NodeConfiguration {
   /// How long a request may wait for agreement. As in etcd, that includes time for the disk and for two elections.
   var requestTimeout: Duration { .seconds(5) + electionTimeout * 2 }
+
+  var logRetention: LogRetention { LogRetention(memory: memoryBytes) }
 
   /// The shortest time to live of a lease in seconds. By etcd's rule, it is one and a half election timeouts, so that
   /// leases outlive an election.

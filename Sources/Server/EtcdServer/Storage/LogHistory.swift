@@ -1,4 +1,5 @@
 import EtcdAPI
+import Platform
 import Replication
 import WAL
 
@@ -14,21 +15,34 @@ package struct LogHistory {
   /// The last entries up to the checkpoint that are still in the log, without a gap. They are kept so that, after a
   /// restart, a member that lags behind can catch up without a snapshot.
   private(set) var earlierEntries: [RaftEntry] = []
+  private var bytesSinceTrim = 0  // What `earlierEntries` has gained since it was last trimmed.
   package private(set) var hardState = RaftHardState()
   private(set) var identity: LogMetadata?
   private(set) var byteCount = 0  // The encoded size of the entries read after the checkpoint.
   /// Whether the records begin with those of a restore, whose keys were never in the log.
   private(set) var beginsWithRestore = false
   private let folder: String
+  private let limit: SizeLimit
+  /// The memory that further entries may take. Once it is negative, entries are skipped, and ``finish()`` throws.
+  private var room: Int
+  private let copyCount: Int
   private var lastIndex: UInt64?  // The index of the last entry read, or of a later snapshot.
   /// The term of the checkpoint's last entry in the log.
   private var termAtPosition: UInt64?
   /// The last snapshot that the log has a record of.
   private var snapshot = LogSnapshot()
 
-  package init(after position: LogPosition, folder: String) {
+  /// - Parameters:
+  ///   - limit: the memory for the entries, of which `usedBytes` are taken.
+  ///   - copyCount: 2 if the caller keeps the entries beside all records that they create.
+  package init(
+    after position: LogPosition, folder: String, limit: SizeLimit = .heap, usedBytes: Int = 0, copyCount: Int = 1
+  ) {
     self.position = position
     self.folder = folder
+    self.limit = limit
+    self.copyCount = copyCount
+    room = limit.bytes - usedBytes
   }
 
   /// - Returns: the record's entry, if it is one.
@@ -65,20 +79,14 @@ package struct LogHistory {
 
   /// Call this after the last record. Trims `earlierEntries`, and checks the log against the checkpoint and hard state.
   package mutating func finish() throws(EtcdError) {
+    if room < 0 { throw .tooLarge("the WAL in \(folder)", for: limit) }
     let end = max(lastIndex ?? 0, snapshot.index)
     guard position.index <= end else {
       throw damaged("the WAL ends at entry \(end), but the database contains entries up to \(position.index)")
     }
     // Keep the earlier entries only if they reach the checkpoint, and only the newest within the retention limits.
     if earlierEntries.last?.index != position.index { earlierEntries = [] }
-    var earlierBytes = 0
-    var keptCount = 0
-    for entry in earlierEntries.suffix(LogRetention.entryCount).reversed() {
-      earlierBytes += entry.data.count
-      if earlierBytes > LogRetention.byteCount { break }
-      keptCount += 1
-    }
-    earlierEntries.removeFirst(earlierEntries.count - keptCount)
+    trimEarlierEntries()
     // A checkpoint contains only committed entries, even if the log doesn't say so yet.
     hardState.commit = max(hardState.commit, position.index)
     guard hardState.commit <= max(end, position.index) else {
@@ -108,6 +116,7 @@ package struct LogHistory {
   }
 
   private mutating func add(_ entry: RaftEntry, size: Int) throws(InvalidRecord) {
+    if room < 0 { return }
     // A new leader may overwrite entries that were never committed, but never skip any.
     if let lastIndex, entry.index - 1 > lastIndex {
       throw InvalidRecord("entry \(entry.index) follows entry \(lastIndex)")
@@ -136,6 +145,7 @@ package struct LogHistory {
     }
     entries.append(entry)
     byteCount += size
+    room -= copyCount * entry.memoryByteCount
   }
 
   private mutating func appendEarlierEntry(_ entry: RaftEntry) {
@@ -146,7 +156,22 @@ package struct LogHistory {
     }
     earlierEntries.append(entry)
     // Trim in batches, because each removal from the front moves all remaining entries.
-    if earlierEntries.count > 2 * LogRetention.entryCount { earlierEntries.removeFirst(LogRetention.entryCount) }
+    bytesSinceTrim += entry.data.count
+    if earlierEntries.count > 2 * LogRetention.entryCount || bytesSinceTrim > retainedBytes { trimEarlierEntries() }
+  }
+
+  private var retainedBytes: Int { LogRetention(memory: limit.bytes).byteCount }
+
+  private mutating func trimEarlierEntries() {
+    var earlierBytes = 0
+    var keptCount = 0
+    for entry in earlierEntries.suffix(LogRetention.entryCount).reversed() {
+      earlierBytes += entry.data.count
+      if earlierBytes > retainedBytes { break }
+      keptCount += 1
+    }
+    earlierEntries.removeFirst(earlierEntries.count - keptCount)
+    bytesSinceTrim = 0
   }
 
   private mutating func forgetEntries() {
@@ -170,4 +195,9 @@ package struct LogHistory {
     EtcdError(
       .dataLoss, "cannot recover from the log in \(folder)", cause: what, remedy: SharedAdvice.damagedDataDirectory)
   }
+}
+
+extension RaftEntry {
+  /// The approximate memory of the entry in an array.
+  package var memoryByteCount: Int { 160 + data.count }
 }

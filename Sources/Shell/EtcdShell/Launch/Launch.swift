@@ -106,6 +106,11 @@ struct Launch: Sendable {
       var known = GlobalFlags.all
       if program == .etch { known = GlobalFlags.launch + GlobalFlags.alsoForSingleCommands + known }
       rest = try Self.readLeadingFlags(words, known, table, into: &flags)
+      if Self.commandTakesDataDirectory(rest, after: flags, table) {
+        flags = FlagValues()
+        known.removeAll { $0.name == GlobalFlags.dataDirectory.flag.name }
+        rest = try Self.readLeadingFlags(words, known, table, into: &flags)
+      }
     }
     // As for other programs, a single dash stands for standard input.
     if program == .etch, rest.map(\.text) == ["-"] { rest = [] }
@@ -155,11 +160,13 @@ struct Launch: Sendable {
     isNodeDefaultForPrograms = isIsolated
     if isIsolated { embedded.needsPort = true }
     embedded.awaitsSeed = followUp != nil
-    embedded.isReadOnly = settings.staysReadOnly
+    embedded.isReadOnly = settings.staysReadOnly || (dataDirectory != nil && isDryRun)
     warnOfIneffectiveServerSettings(flags, environment)
     connection.followsEtcdctl = program == .etcdctl && !isVersion2
     if !opensPrompt { connection.reportsProblems = true }
   }
+
+  private var isDryRun: Bool { settings.writes.isDryRun || command?.flags[DryRun.flag] == true }
 
   var opensPrompt: Bool { if case .prompt = mode { true } else { followUp == .prompt } }
 
