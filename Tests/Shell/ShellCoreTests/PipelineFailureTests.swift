@@ -23,6 +23,7 @@ struct PipelineFailureTests {
       "f() { false | cat; }; f", "case a in a|b) false | cat;; esac", "false | cat || exit", "false | cat & wait",
       "for i in 1 2; do if [ $i = 1 ]; then yes; else false; fi | head -1; done", "true || true; false | cat",
       "if true; then false | cat; fi", "{ grep -q a /dev/null; false; } | wc -l",
+      "false | cat || false", "false | cat || { echo bad >&2; exit 1; }",
     ], [Session.Mode.script, .prompt])
   func fails(line: String, mode: Session.Mode) async throws {
     let outcome = try await run("let v = !\(line)", in: mode)
@@ -33,8 +34,11 @@ struct PipelineFailureTests {
     ("yes | head -1", "y"), ("yes | cat | sed 1q", "y"), ("yes | awk '{ print; exit }'", "y"), ("yes | true", ""),
     ("cat /dev/urandom | LC_ALL=C tr -dc a | head -c 8", "aaaaaaaa"), ("(yes; exit 3) | head -1", "y"),
     ("echo a | LC_ALL=C /usr/bin/grep b | wc -l | tr -d ' '", "0"), ("(echo a | grep b || true) | cat", ""),
-    ("for f in a b; do [ $f = a ] && echo $f; done | sort", "a"), ("false | cat || echo no", ""),
-    ("if false | true; then echo yes; fi", "yes"), ("! false | false", ""), ("sh -c 'false | cat'", ""),
+    ("for f in a b; do [ $f = a ] && echo $f; done | sort", "a"), ("false | cat || echo no", "no"),
+    ("if false | cat; then echo yes; else echo no; fi", "no"), ("false | cat && echo yes || echo no", "no"),
+    ("if (echo a; false) | grep -q b; then :; else echo no; fi", "no"), ("(echo a; exit 2) | grep a || echo no", "a"),
+    ("for i in 1 0; do (exit $i) | cat && echo $i || :; done", "0"), ("echo a | grep b | cat || true", ""),
+    ("! false | false", ""), ("sh -c 'false | cat'", ""),
     ("false; echo $? | cat", "1"), ("set -- a; echo $1 $# | cat # | false", "a 1"), ("echo 'a|b' \\| | cat", "a|b |"),
     ("for f do false; done | cat", ""), ("echo a | { read x; echo $x; }|(cat)", "a"),
   ])
@@ -52,6 +56,12 @@ struct PipelineFailureTests {
     #expect(try await run("!\(line)").status == 0)
     #expect(try await run("let v = !\(line)").status != 0)
     #expect(try await run("let v = get /app/port | \(line)").status != 0)
+  }
+
+  @Test("Nothing after && runs, also within parentheses")
+  func inParentheses() async throws {
+    let output = try await runInShell("etch --nodes 1 -c '!(false | cat && echo ran)' 2>/dev/null; echo $?")
+    #expect(output.text == "1\n", "\(output)")
   }
 
   @Test("Without a temporary directory, a failure still counts and head still works")

@@ -24,7 +24,9 @@ struct PipelineCheck: Sendable {
   /// - `etch_begin FILE…` fills the files of a pipeline. If it can't, as on a full disk, only SIGPIPE (141) is excused.
   /// - `etch_resume` gives a stage the `$?` and `set -e` that it would have had.
   /// - `etch_end STATUS INPUT OUTPUT ALLOWED NAME` judges a stage unless OUTPUT is empty, and records that it is done.
-  ///   It runs in a subshell, so it reports a failure with SIGUSR1. It records a predicate's status 1 in OUTPUT.false.
+  ///   It records a failure in OUTPUT.failed, and a predicate's status 1 in OUTPUT.false. Unless NAME is empty, a
+  ///   failure also ends the line, through SIGUSR1, because the function runs in a subshell.
+  /// - `etch_finish STATUS FILE…` gives the pipeline a status that shows the failure to `&&`, `||` and `if`.
   private static let functions = """
     trap 'exit 1' USR1; \
     etch_begin() { etch_last=$? etch_options=$- etch_blind=; \
@@ -32,9 +34,12 @@ struct PipelineCheck: Sendable {
     etch_resume() { case $etch_options in *e*) set -e;; esac; return $etch_last; }; \
     etch_end() { if [ -n "$3" ] && { [ -n "$etch_blind" ] || [ -s "$3" ]; }; then \
     case " 0 $4 ${etch_blind:+141} " in *" $1 "*) [ $1 != 1 ] || true 2>/dev/null >>"$3.false";; \
-    *) echo "$5 failed with status $1 inside a pipeline; to ignore the failure, write (PROGRAM || true)" >&2; \
-    kill -USR1 $$;; esac; fi; \
-    [ -z "$2" ] || true 2>/dev/null >|"$2"; return $1; };
+    *) echo 2>/dev/null >>"$3.failed"; [ -z "$5" ] || { \
+    echo "$5 failed with status $1 inside a pipeline; to ignore the failure, write (PROGRAM || true)" >&2; \
+    kill -USR1 $$; };; esac; fi; \
+    [ -z "$2" ] || true 2>/dev/null >|"$2"; return $1; }; \
+    etch_finish() { etch_status=$1; shift; for etch_file do if [ -s "$etch_file.failed" ]; then \
+    true >|"$etch_file.failed"; [ $etch_status != 0 ] || etch_status=1; fi; done; return $etch_status; };
     """
 
   private(set) var text = Self.functions
@@ -51,7 +56,12 @@ struct PipelineCheck: Sendable {
   init?(_ line: SystemLine, isStored: Bool, isJob: Bool = false) {
     let outline = line.outline
     let isAwaited = isJob || outline.waitsForBackground
-    let pipelines = outline.pipelines.filter { !$0.isHandled && (isAwaited || !$0.isInBackground) }
+    let pipelines = outline.pipelines.filter { pipeline in
+      // In `if PROGRAM | grep WORD`, the line asks only for the predicate's answer.
+      let reader = pipeline.stages.last.flatMap { outline.commands[$0.commands].last?.name }
+      let testsPredicate = pipeline.isHandled && Self.predicates.contains(reader ?? "")
+      return !testsPredicate && (isAwaited || !pipeline.isInBackground)
+    }
     guard outline.isReliable, !pipelines.isEmpty else { return nil }
     directory = UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")
     var insertions: [Int: String] = [:]  // By byte offset.
@@ -71,15 +81,17 @@ struct PipelineCheck: Sendable {
         if !isLast, isPrinter[index + 1] { allowed.append(128 + SIGPIPE) }
         if !isLast, !names.isEmpty, names.allSatisfy(Self.predicates.contains) {
           allowed.append(1)
-          predicateFiles.append((paths[index] + ".false", name))
+          if !pipeline.isHandled { predicateFiles.append((paths[index] + ".false", name)) }
         }
         // `2>/dev/null` says that the user expects a failure. The incomplete output must still not be stored.
         let output = isLast || (stage.isSilenced && !isStored) ? "''" : pipes[index]
         let input = index == 0 || isPrinter[index] ? "''" : pipes[index - 1]
-        let arguments = "\(input) \(output) '\(allowed.map(String.init).joined(separator: " "))' '\(name)'"
+        let statuses = allowed.map(String.init).joined(separator: " ")
+        let arguments = "\(input) \(output) '\(statuses)' '\(pipeline.isHandled ? "" : name)'"
+        let finish = isLast ? "; etch_finish $? \(pipes.joined(separator: " ")); } " : ""
         let begin = index == 0 ? " { etch_begin \(pipes.joined(separator: " "));" : ""
         insertions[stage.range.lowerBound] = begin + " { set +e; ( etch_resume && :; "
-        insertions[stage.range.upperBound] = " ); etch_end $? \(arguments); } " + (isLast ? "; } " : "")
+        insertions[stage.range.upperBound] = " ); etch_end $? \(arguments); } " + finish
       }
     }
     var bytes = Array(line.text.utf8)
@@ -101,7 +113,9 @@ struct PipelineCheck: Sendable {
 
   /// Call this when the line has ended.
   func removeFiles() {
-    for file in files + predicateFiles.map(\.path) { unlink(file) }
+    for file in files {
+      for suffix in ["", ".false", ".failed"] { unlink(file + suffix) }
+    }
     if let directory { rmdir(directory) }
   }
 
