@@ -58,6 +58,18 @@ struct PipelineFailureTests {
     #expect(try await run("let v = get /app/port | \(line)").status != 0)
   }
 
+  @Test("--print-value-only adds no newline before put, and naming etcdctl is not running it")
+  func exactValue() async throws {
+    let outcome = try await run(
+      """
+      put /a $'a\\nb\\n'
+      get /a --print-value-only | cat | put /b
+      assert value(/b) = $'a\\nb\\n'
+      !command -v etcdctl || true x/etcdctl --strip-components=1
+      """)
+    #expect(outcome.status == 0, "\(outcome)")
+  }
+
   @Test("Nothing after && runs, also within parentheses")
   func inParentheses() async throws {
     let output = try await runInShell("etch --nodes 1 -c '!(false | cat && echo ran)' 2>/dev/null; echo $?")

@@ -35,6 +35,8 @@ struct GetPrinter {
     isOneKey = request.rangeEnd.isEmpty
     let isSimple = invocation.format == .simple
     let printsKeysAndValues = isSimple && options.content != .keys && !options.printsValueOnly
+    // `put` would store the newline that --print-value-only adds.
+    let feedsValueToPut = isSimple && options.printsValueOnly && invocation.context.feedsPut
 
     // Print the count alone in JSON or for a person. Otherwise it requires -w fields, as in etcdctl.
     let reportsInJSON = invocation.printsFields
@@ -42,7 +44,7 @@ struct GetPrinter {
       form = .count
     } else if invocation.format == .table, invocation.conventions.extendsArguments {
       form = .table
-    } else if isOneKey, printsKeysAndValues, invocation.audience.isPipe, !invocation.isHex {
+    } else if isOneKey, printsKeysAndValues || feedsValueToPut, invocation.audience.isPipe, !invocation.isHex {
       form = .bareValue
     } else {
       form = .response

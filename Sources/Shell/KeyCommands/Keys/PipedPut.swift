@@ -27,7 +27,9 @@ struct PipedPut {
     try invocation.refuseRecord(output, of: request.key, printedAs: invocation.inner?.flags.given(GlobalFlags.format))
     request.value = output
     if let old, wentThroughProgram { request.value = try inStoredForm(output, of: old) }
-    if let source, let problem = rounding(from: source, to: output) { try await confirm(despite: problem) }
+    if let source = source ?? old?.value, let problem = rounding(from: source, to: output) {
+      try await confirm(despite: problem)
+    }
     if let old, old.lease != 0, options.lease == .none, !invocation.isGiven(PutFlags.lease) {
       request.ignoreLease = true
     }
@@ -110,7 +112,8 @@ struct PipedPut {
     else { return nil }
     // Ignore the numbers' places, because the pipeline may have moved or extracted them.
     let (spellings, values) = (Set(new.map(\.spelling)), Set(new.map(\.value)))
-    let rounded = old.filter { !spellings.contains($0.spelling) && values.contains($0.value) }
+    let integers = old.filter { !$0.spelling.contains(where: ".eE".contains) }
+    let rounded = integers.filter { !spellings.contains($0.spelling) && values.contains($0.value) }
     if rounded.isEmpty { return nil }
     let names = rounded.map { $0.path.isEmpty ? "the number" : FieldChange(path: $0.path).name }
     return "the pipeline seems to have rounded \(names.joined(separator: ", "))"

@@ -1,3 +1,4 @@
+import ShellFlags
 import ShellLanguage
 
 /// The command line of an external program, with the calls of etch and etcdctl in it.
@@ -45,7 +46,8 @@ package struct ExternalProgram {
       let start = call.indices.first { index in
         guard ["etch", "etcdctl"].contains(call[index].programName) else { return false }
         let next = call[(index + 1)...].first?.text ?? ""
-        return index == call.startIndex || next.hasPrefix("--") || table.beginsCommand(next)
+        let isClientFlag = GlobalFlags.all.contains { next == "--\($0.name)" || next.hasPrefix("--\($0.name)=") }
+        return index == call.startIndex || isClientFlag || table.beginsCommand(next)
       }
       guard let start else { return nil }
       let losesEnvironment = calls.contains { $0.first?.programName == "sudo" && !$0.contains { $0.text == "-E" } }
