@@ -52,8 +52,12 @@ struct ImportPruneTests {
     let review = try await after(puts + "diff --keys-only --with \(flags)")
     #expect(
       review.output.hasSuffix("~ /app/y\n- /app/b\n") && review.errors.contains("Error: the import would be refused"))
+    let unasked = try await after(puts + "import %f.yaml --into /app", ["f.yaml": "a: 2\ny: 2\n"])
+    #expect(unasked.keys.contains("/app/y=1") && unasked.errors.contains("these keys would never expire: /app/y\n"))
+    let same = try await after(puts + "import %f.yaml --into /app\nassert lease(/app/y) != 0", ["f.yaml": "y: 1\n"])
+    #expect(same.errors == "")
     #expect(
-      try await after(puts + "import %f.yaml --into /app").errors
+      try await after(puts + "import %f.yaml --into /app --yes", ["f.yaml": "a: 2\ny: 2\n"]).errors
         == "warning: these keys are detached from their leases and will no longer expire: /app/y\n")
   }
 

@@ -42,7 +42,8 @@ struct WarningTests {
     Mistake("has a $ in a value", "try $d import f.env", after: "printf 'A=1\\nB=$HOME\\n' > f.env"),
     Mistake("has a quoted value", "try $d import f.properties", after: #"echo 'a="1"' > f.properties"#),
     Mistake("unknown field", #"(keys /x 3000; echo '{"key":"/y","value":"1","note":1}') | try $d import -"#),
-    Mistake("detached from their leases", "keys /x 300 | try $d import -", after: "etch $d put /x/300 1 --ttl 1h"),
+    Mistake(
+      "detached from their leases", "keys /x 300 | try $d import - --yes", after: "etch $d put /x/300 1 --ttl 1h"),
     Mistake("is empty", "try $d import f --allow-incomplete", after: "touch f"),
     Mistake("not valid UTF-8", "try $d --keep-going -f f.etch", after: #"printf 'put /a caf\351\n' > f.etch"#),
   ]

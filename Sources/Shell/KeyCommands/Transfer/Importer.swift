@@ -96,6 +96,7 @@ struct Importer {
             // Check these before the first write, but after the first read, which shows whether the server is kine.
             try await puts.checkLeases(of: exchange(&leasedWithoutTTL, with: []), leaseTTLs: [:])
             try await puts.checkLeases(of: page, leaseTTLs: leaseTTLs)
+            try puts.checkDetachment(of: page) { stored[$0] }
             for kv in keys.isAscending ? page : Self.withRepetitionsLast(page) {
               try await take(try await puts.step(to: kv, replacing: stored[kv.key], leaseTTLs: leaseTTLs))
             }
@@ -148,7 +149,7 @@ struct Importer {
     let sample = deletions.reduce(into: ChangeSet.Sample()) { $0.add($1.key) }
     if keys.mayBeTruncated, !invocation[KeyFileFlags.allowsIncomplete] {
       let problem = "\(sourceName) does not end with a newline, so it may be truncated"
-      guard deletions.isEmpty else {
+      guard deletions.isEmpty || invocation.isDiff else {
         throw ShellError(
           problem, cause: "--prune would delete \(sample.listed)",
           remedy: "if the source is complete, end it with a newline or add --allow-incomplete",
@@ -347,7 +348,9 @@ struct Importer {
     let needsKeys = prunes || isStripped || invocation.flags[Command.exitCodeFlag]
     if keys.isExplicitlyEmpty, !needsKeys { return try invocation.warn(message) }
     let isErrorByDefault = isStripped || keys.content == .text || invocation.refusesIncomplete
-    guard isErrorByDefault, !isAllowed else { return try invocation.warn(message) }
+    guard isErrorByDefault, !isAllowed, !invocation[KeyFileFlags.allowsEmpty] else {
+      return try invocation.warn(message)
+    }
     throw ShellError(
       message, cause: prunes ? "--prune would delete every key in the target" : nil,
       remedy: "add \(overrideFlag) to accept a source without keys", status: ExitStatus.invalidInput)

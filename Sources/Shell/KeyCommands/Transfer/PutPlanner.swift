@@ -3,6 +3,7 @@ import EtcdAPI
 import KeyFileFormats
 import Keyspace
 import ShellCore
+import ShellFlags
 import ShellLanguage
 
 /// Makes the steps that give stored keys the values and leases of a source.
@@ -13,6 +14,10 @@ struct PutPlanner {
   private let layout: MapLayout
   private let isGuarded: Bool
   private let endedLeases: EndedLeasePolicy
+  /// False if a stored key must keep its lease, because nobody has agreed to make it permanent.
+  private let mayDetach: Bool
+  /// The way to make keys permanent on purpose.
+  private let consent: String
   private var leases: LeaseCache
   /// Maps each planned key's hash to the hash of its value and lease. Nil if the source is known not to repeat keys.
   private var planned: [Int: Int]?
@@ -23,10 +28,13 @@ struct PutPlanner {
     self.layout = layout
     self.isGuarded = isGuarded
     leases = LeaseCache(etcd: invocation.etcd)
+    mayDetach = invocation.mayMakeKeysPermanent || invocation.isDiff
+    let hasExclusions = invocation.isGiven(Scope.exclusions)
+    consent = "--yes" + (hasExclusions ? ", which also accepts a misspelt --exclude," : "")
     endedLeases =
       if invocation[KeyFileFlags.allowsIncomplete] {
         .skipKey
-      } else if invocation.mayMakeKeysPermanent || invocation.isDiff {
+      } else if mayDetach {
         .makeKeyPermanent
       } else {
         .refuse
@@ -46,7 +54,21 @@ struct PutPlanner {
     throw ShellError(
       "these keys would never expire: \(ended.listed)",
       cause: "their leases don't exist in this cluster, and the source has no TTL with which to grant them again",
-      remedy: "add --allow-incomplete to skip these keys, or --yes to import them without a lease",
+      remedy: "add --allow-incomplete to skip these keys, or \(consent) to import them without a lease",
+      status: ExitStatus.invalidInput)
+  }
+
+  /// Throws if a value without a lease would replace a key that has one, such as a lock, and so make it permanent.
+  func checkDetachment(of keys: [KeyValue], replacing stored: (Data) -> KeyValue?) throws(ShellError) {
+    if mayDetach { return }
+    var detached = ChangeSet.Sample()
+    for kv in keys where kv.lease == 0 {
+      if let old = stored(kv.key), old.lease != 0, !layout.isSame(old.value, kv.value) { detached.add(kv.key) }
+    }
+    if detached.count == 0 { return }
+    throw ShellError(
+      "these keys would never expire: \(detached.listed)", cause: "they have leases, but the source has none for them",
+      remedy: "skip them with --exclude, or add \(consent) to detach them from their leases",
       status: ExitStatus.invalidInput)
   }
 
@@ -58,7 +80,10 @@ struct PutPlanner {
     var kv = kv
     var step = ChangeSet.Step()
     if kv.lease == 0 {
-      if let stored, stored.lease != 0 { detachedKeys.add(kv.key) }
+      if let stored, stored.lease != 0 {
+        guard mayDetach else { return step }  // Only the lease differs; see `checkDetachment`.
+        detachedKeys.add(kv.key)
+      }
     } else if let ttl = leaseTTLs[kv.lease], leases.etcd.isKine {
       kv.lease = ttl  // kine expects the number of seconds in the place of an ID.
     } else {
