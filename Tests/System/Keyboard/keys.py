@@ -382,7 +382,8 @@ def install_programs(folder: pathlib.Path) -> None:
     less = shutil.which("less") or sys.exit("less is not installed")
     folder.mkdir()
     (folder / "less").symlink_to(less)
-    (folder / "sh").write_text('#!/bin/sh\ncase $2 in *EDITOR*) exec /bin/sh -c "exec $2" sh "$4" ;; esac\nexit 126\n')
+    (folder / "sh").write_text(
+        '#!/bin/sh\ncase $2 in "$EDITOR "*) exec /bin/sh -c "exec $2" sh "$4" ;; esac\nexit 126\n')
     (folder / "sh").chmod(0o755)
 
 
