@@ -136,7 +136,8 @@ public final class EmbeddedCluster: Sendable {
     let stacks = countsStacks ? (nodeCount - 1) * (40 << 20) : 0
     // Without a directory, the memory also holds the WAL and the database file.
     let copiesPerNode = configuration.folder == nil ? 3 : 1
-    return max(memory - stacks, memory / 16) / (nodeCount * copiesPerNode)
+    // `memory` is three quarters of the heap. The estimate of the stacks is too rough to refuse the first few MiB.
+    return max((memory - stacks / 4 * 3) / (nodeCount * copiesPerNode), min(memory, 8 << 20))
   }
 
   /// Starts the node in a slot.

@@ -47,7 +47,10 @@ bool etch_socket_owner(const struct sockaddr *client, const struct sockaddr *ser
   close(kernel);
   if (!has_reply || reply.header.nlmsg_type != SOCK_DIAG_BY_FAMILY) return false;
   // Linux reports user 0 for a socket that its client has closed, although the request can still be read.
-  if (reply.socket.idiag_state != TCP_ESTABLISHED || reply.socket.idiag_inode == 0) return false;
+  // A socket that is only shut down for writing keeps its inode and its owner.
+  int state = reply.socket.idiag_state;
+  bool is_connected = state == TCP_ESTABLISHED || state == TCP_FIN_WAIT1 || state == TCP_FIN_WAIT2;
+  if (!is_connected || reply.socket.idiag_inode == 0) return false;
   *owner = reply.socket.idiag_uid;
   return true;
 }

@@ -95,6 +95,17 @@ struct SpeedRuleTests {
     #expect(scene.diagnosis.verdict == .degraded)
   }
 
+  @Test("A member's own slow page doesn't excuse its pauses")
+  func oneSlowPage() {
+    var scene = sampled(1, 1, 1)
+    for name in ["a", "b", "c"] {
+      scene[name].metrics = Scene.page(name, Scene.connections(to: ["a", "b", "c"].filter { $0 != name }))
+    }
+    scene["a"].metrics?.downloadTime = .seconds(2)
+    scene.time("a", network: 1...400, read: 1...400, write: 3...400)
+    #expect(scene.diagnosis.verdict == .degraded)
+  }
+
   @Test("A client that is itself kept waiting doesn't blame the cluster for that")
   func busyClient() {
     var scene = sampled(1, 400, 2)

@@ -24,6 +24,14 @@
     func fullNode() async throws {
       let filling = try await bash("keys 35000 | small --data-dir d import -")
       #expect(filling.status == 1 && filling.errorText.contains("reached the memory limit of"), "\(filling)")
+      let health = try await bash(
+        #"""
+        for size in 100000 10000 1000 100 1; do
+          seq -f "put /app/$size/%g $(head -c $size /dev/zero | tr '\0' x)" 20
+        done | small --data-dir d --keep-going
+        small --data-dir d health
+        """#)
+      #expect(health.status == 2 && health.text.contains("reached the memory limit of"), "\(health)")
       let repair = try await bash(
         """
         small --data-dir d -c 'alarm list' -c 'get /app/k000001 --keys-only' -c 'del --prefix /app/' \\

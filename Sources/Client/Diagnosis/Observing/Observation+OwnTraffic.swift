@@ -15,6 +15,12 @@ extension Observation {
   /// True if the metrics pages fill the link for long enough to make other requests time out.
   var hasSlowDownload: Bool { hasAbandonedDownload || allProbes.contains(where: \.hasSlowPage) }
 
+  /// Like ``hasSlowDownload``, but one slow page among several is its member's fault, and not the link's.
+  var hasFilledLink: Bool {
+    let slow = Set(allProbes.filter(\.hasSlowPage).map(\.endpoint))
+    return hasAbandonedDownload || slow.count >= (probes.count { $0.metrics != nil } > 1 ? 2 : 1)
+  }
+
   /// The initial probes whose page timed out while another member's page was arriving slowly. One late page doesn't
   /// count, because an overloaded member can cause that. Nor do the last pages, because an outage delays their start.
   private var firstPagesLostInCongestion: [Probe] {

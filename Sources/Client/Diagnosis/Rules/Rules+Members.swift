@@ -145,7 +145,7 @@ extension Rules {
 
   /// On a link that etch's own downloads have filled, turns the findings about a member's timing into unknown ones.
   static func allowingForOwnTraffic(_ findings: [Finding], _ observation: Observation) -> [Finding] {
-    guard observation.hasSlowDownload else { return findings }
+    guard observation.hasFilledLink else { return findings }
     var kept = findings.filter { !$0.code.has(.timedByClient) }
     for finding in findings where finding.code.has(.timedByClient) {
       let unknown = delayedByMetrics(finding.member)
@@ -219,7 +219,7 @@ extension Rules {
 
   private static func reportedErrors(_ probe: Probe, _ observation: Observation) -> [Finding] {
     guard let errors = probe.status?.errors else { return [] }
-    let refusesWrites = errors.contains { $0.hasPrefix(StorageFailure.lostDirectory) }
+    let refusesWrites = errors.contains { $0.hasPrefix(StorageFailure.lostDirectory) || isMemoryFull($0) }
     let isOutage =
       (observation.members.count == 1 && probe.lacksLeader) || (observation.voterCount == 1 && refusesWrites)
     // Other rules report alarms and a missing leader.
@@ -230,9 +230,12 @@ extension Rules {
     }
   }
 
+  private static func isMemoryFull(_ error: String) -> Bool { EtcdError(.resourceExhausted, error).isMemoryFull }
+
   /// Chooses a remedy by the error's text, which is all that a status response provides.
   private static func remedy(forReported error: String) -> String {
     if error.hasPrefix(StorageFailure.lostDirectory) { return StorageFailure.remedyForLostDirectory }
+    if isMemoryFull(error) { return EtcdError.memoryFullRemedy }
     guard error.hasSuffix("No space left on device") else { return "check the member's log" }
     return "free some space on the member's disk, but don't delete files from its data directory"
   }

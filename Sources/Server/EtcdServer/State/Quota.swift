@@ -39,6 +39,11 @@ struct Quota: Sendable {
   func memoryRoom(in state: borrowing ClusterState) -> Int64 {
     Int64(memoryLimit - state.store.memoryByteCount - state.store.keyCount * Self.bytesPerDeletion)
   }
+
+  /// The error that even a small write would get for lack of memory; nil if there is room.
+  func memoryRefusal(in state: borrowing ClusterState) -> EtcdError? {
+    limitsMemory(of: state.membership) && memoryRoom(in: state) < 1024 ? .memoryFull(limit: memoryLimit) : nil
+  }
 }
 
 extension EtcdNode {

@@ -225,6 +225,7 @@ extension StateMachine {
       response.raftAppliedIndex = core.position.index
       response.dbSizeInUse = core.databaseSize
       response.errors = core.state.alarms.alarms.map(\.statusText)
+      if let refusal = quota.memoryRefusal(in: core.state) { response.errors.append(refusal.message) }
       return response
     }
   }

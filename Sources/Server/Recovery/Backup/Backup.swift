@@ -18,6 +18,7 @@ public struct Backup: Sendable {
     do throws(EtcdError) {
       if let folder { try read(folder) } else { try read(file: path, on: disk) }
     } catch {
+      if error.code == .resourceExhausted { throw error }
       guard salvages, error.code == .dataLoss else {
         throw EtcdError(error.code, Self.failure(path), cause: error.cause ?? error.message, remedy: error.remedy)
       }

@@ -210,7 +210,7 @@ struct Importer {
         "\(sourceName) has other values for keys with a lease: \(leaseConflicts.listed)",
         plainly: "\(sourceName) would change keys that are attached to a lease: \(leaseConflicts.listed)",
         cause: "keys with a lease usually belong to running programs, so --prune never changes them",
-        remedy: "remove these keys from the source, or import without --prune to overwrite them",
+        remedy: "remove these keys from the source, or overwrite them with --yes and without --prune",
         status: ExitStatus.invalidInput)
     } else {
       do throws(ShellError) {
