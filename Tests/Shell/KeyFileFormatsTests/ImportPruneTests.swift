@@ -55,7 +55,10 @@ struct ImportPruneTests {
     let unasked = try await after(puts + "import %f.yaml --into /app", ["f.yaml": "a: 2\ny: 2\n"])
     #expect(unasked.keys.contains("/app/y=1") && unasked.errors.contains("these keys would never expire: /app/y\n"))
     let same = try await after(puts + "import %f.yaml --into /app\nassert lease(/app/y) != 0", ["f.yaml": "y: 1\n"])
-    #expect(same.errors == "")
+    #expect(same.errors == "kept these keys because they have a lease: /app/y\n")
+    let restarted = try await after(
+      puts + "export /app/y %y.ndjson\nput /app/y 2 --ttl 2h\nimport %y.ndjson\nassert value(/app/y) = 2")
+    #expect(restarted.errors.hasSuffix("kept these keys because they have a lease: /app/y\n"), "\(restarted)")
     #expect(
       try await after(puts + "import %f.yaml --into /app --yes", ["f.yaml": "a: 2\ny: 2\n"]).errors
         == "warning: these keys are detached from their leases and will no longer expire: /app/y\n")

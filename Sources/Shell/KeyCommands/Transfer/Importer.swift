@@ -105,10 +105,15 @@ struct Importer {
           if group.isLast { break }
         }
         try checkComplete(keys)
+        report(keptWithLease: puts.keptKeys)
         if puts.detachedKeys.count > 0 { try invocation.warn(puts.detachedKeys.detachmentNote) }
       }
     }
     return invocation.checkingExclusions(of: changes, expectsNewNames: true)
+  }
+
+  private func report(keptWithLease keys: ChangeSet.Sample) {
+    if keys.count > 0 { invocation.console.writeErrorLine("kept these keys because they have a lease: \(keys.listed)") }
   }
 
   /// Wraps the changes with a memory limit, for a caller that keeps them all.
@@ -222,9 +227,7 @@ struct Importer {
     }
     // `import` fails now. Its dry run and `diff` first show the differences, and report the refusal at the end.
     if let refusal, !invocation.isDiff, !invocation[DryRun.flag] { throw refusal }
-    if leased.count > 0 {
-      invocation.console.writeErrorLine("kept these keys because they have a lease: \(leased.listed)")
-    }
+    report(keptWithLease: leased)
 
     // Put the largest value first. The first write is sent alone, so nothing is written if the server refuses its size.
     let sizes = changes.map { $0.new!.value.count }

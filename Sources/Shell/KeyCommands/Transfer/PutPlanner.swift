@@ -14,8 +14,10 @@ struct PutPlanner {
   private let layout: MapLayout
   private let isGuarded: Bool
   private let endedLeases: EndedLeasePolicy
-  /// False if a stored key must keep its lease, because nobody has agreed to make it permanent.
+  /// False if a stored key must keep its lease, because nobody has agreed to take it away.
   private let mayDetach: Bool
+  /// `diff` shows what `import` would refuse.
+  private let isDiff: Bool
   /// The way to make keys permanent on purpose.
   private let consent: String
   private var leases: LeaseCache
@@ -23,18 +25,21 @@ struct PutPlanner {
   private var planned: [Int: Int]?
   /// The stored keys that the import detaches from their leases.
   private(set) var detachedKeys = ChangeSet.Sample()
+  /// The stored keys that stay as they are, although the source has another lease for them, or none.
+  private(set) var keptKeys = ChangeSet.Sample()
 
   init(for invocation: Invocation, _ layout: MapLayout, isGuarded: Bool, hasDistinctKeys: Bool) {
     self.layout = layout
     self.isGuarded = isGuarded
     leases = LeaseCache(etcd: invocation.etcd)
-    mayDetach = invocation.mayMakeKeysPermanent || invocation.isDiff
+    mayDetach = invocation.mayMakeKeysPermanent
+    isDiff = invocation.isDiff
     let hasExclusions = invocation.isGiven(Scope.exclusions)
     consent = "--yes" + (hasExclusions ? ", which also accepts a misspelt --exclude," : "")
     endedLeases =
       if invocation[KeyFileFlags.allowsIncomplete] {
         .skipKey
-      } else if mayDetach {
+      } else if mayDetach || isDiff {
         .makeKeyPermanent
       } else {
         .refuse
@@ -60,7 +65,7 @@ struct PutPlanner {
 
   /// Throws if a value without a lease would replace a key that has one, such as a lock, and so make it permanent.
   func checkDetachment(of keys: [KeyValue], replacing stored: (Data) -> KeyValue?) throws(ShellError) {
-    if mayDetach { return }
+    if mayDetach || isDiff { return }
     var detached = ChangeSet.Sample()
     for kv in keys where kv.lease == 0 {
       if let old = stored(kv.key), old.lease != 0, !layout.isSame(old.value, kv.value) { detached.add(kv.key) }
@@ -79,11 +84,15 @@ struct PutPlanner {
   {
     var kv = kv
     var step = ChangeSet.Step()
-    if kv.lease == 0 {
-      if let stored, stored.lease != 0 {
-        guard mayDetach else { return step }  // Only the lease differs; see `checkDetachment`.
-        detachedKeys.add(kv.key)
+    if !mayDetach, let stored, stored.lease != 0, stored.lease != kv.lease {
+      // A running program renews the stored lease, and nobody would renew the source's. kine's leases are only TTLs.
+      if kv.lease == 0 ? layout.isSame(stored.value, kv.value) : !leases.etcd.isKine {
+        keptKeys.add(kv.key)
+        return step
       }
+    }
+    if kv.lease == 0 {
+      if let stored, stored.lease != 0 { detachedKeys.add(kv.key) }
     } else if let ttl = leaseTTLs[kv.lease], leases.etcd.isKine {
       kv.lease = ttl  // kine expects the number of seconds in the place of an ID.
     } else {
