@@ -79,7 +79,6 @@ extension Word {
     let backslash = UInt8(ascii: "\\")
     variableParts = [bytes.indices]
     guard bytes.contains(backslash) else { return }
-    let isJSON = isJSONWithVariables
     var rest = bytes[...]
     var text: [UInt8] = []
     var parts: [Range<Int>] = []
@@ -89,7 +88,7 @@ extension Word {
         parts.append(start..<text.count)
         text.append(rest.removeFirst())
         start = text.count
-      } else if byte == backslash, rest.first == backslash, isJSON {
+      } else if byte == backslash, rest.first == backslash {
         text += [byte, rest.removeFirst()]
       } else {
         text.append(byte)

@@ -31,13 +31,14 @@ struct PipelineFailureTests {
   }
 
   @Test(arguments: [
-    ("yes | head -1", "y"), ("yes | cat | sed 1q", "y"), ("yes | awk '{ print; exit }'", "y"), ("yes | true", ""),
+    ("yes | head -1", "y"), ("yes | cat | sed 1q", "y"), ("yes | sh -c 'read x; echo $x'", "y"), ("yes | true", ""),
     ("cat /dev/urandom | LC_ALL=C tr -dc a | head -c 8", "aaaaaaaa"), ("(yes; exit 3) | head -1", "y"),
     ("echo a | LC_ALL=C /usr/bin/grep b | wc -l | tr -d ' '", "0"), ("(echo a | grep b || true) | cat", ""),
     ("for f in a b; do [ $f = a ] && echo $f; done | sort", "a"), ("false | cat || echo no", "no"),
     ("if false | cat; then echo yes; else echo no; fi", "no"), ("false | cat && echo yes || echo no", "no"),
     ("if (echo a; false) | grep -q b; then :; else echo no; fi", "no"), ("(echo a; exit 2) | grep a || echo no", "a"),
     ("for i in 1 0; do (exit $i) | cat && echo $i || :; done", "0"), ("echo a | grep b | cat || true", ""),
+    ("(echo a; false) 2>/dev/null | cat || echo none", "a"),
     ("! false | false", ""), ("sh -c 'false | cat'", ""),
     ("false; echo $? | cat", "1"), ("set -- a; echo $1 $# | cat # | false", "a 1"), ("echo 'a|b' \\| | cat", "a|b |"),
     ("for f do false; done | cat", ""), ("echo a | { read x; echo $x; }|(cat)", "a"),
@@ -65,6 +66,9 @@ struct PipelineFailureTests {
       put /a $'a\\nb\\n'
       get /a --print-value-only | cat | put /b
       assert value(/b) = $'a\\nb\\n'
+      put /l alice
+      get /l --print-value-only | (cat; echo bob) | put /l
+      assert value(/l) = $'alice\\nbob'
       !command -v etcdctl || true x/etcdctl --strip-components=1
       """)
     #expect(outcome.status == 0, "\(outcome)")
@@ -128,7 +132,7 @@ struct PipelineFailureTests {
       switch Int.random(in: 0..<(flow == .endless ? 2 : 10), using: &random) {
       case 0, 9: add("sh -c cat \(decoys)", leaving: flow)
       case 1 where !hasFailedAfterOutput:
-        let reader = ["head -n 1", "sed 1q", "awk '{ print; exit }'"].randomElement(using: &random)!
+        let reader = ["head -n 1", "sed 1q", "sed -n '1{p;q;}'"].randomElement(using: &random)!
         add(reader, leaving: flow == .nothing ? .nothing : .lines)
       case 2 where !hasFailedAfterOutput: add("sh -c 'cat >/dev/null; yes' \(decoys)", leaving: .endless)
       case 3:

@@ -156,8 +156,13 @@ struct ScriptPreflight {
           var word = words[index]
           word.enableTemplateVariables()
           guard word.references.contains(where: { session.variables.values[$0.name] == nil }) else { continue }
-          _ = try session.expandingVariables(
-            in: words[index], after: command.isEmpty ? Array(words[..<index]) : command)
+          do throws(ShellError) {
+            _ = try session.expandingVariables(
+              in: words[index], after: command.isEmpty ? Array(words[..<index]) : command)
+          } catch var error {
+            error.status = ExitStatus.invalidInput  // As for every mistake in a transaction's lines.
+            throw error
+          }
         }
       }
     }

@@ -35,7 +35,7 @@ struct GetPrinter {
     isOneKey = request.rangeEnd.isEmpty
     let isSimple = invocation.format == .simple
     let printsKeysAndValues = isSimple && options.content != .keys && !options.printsValueOnly
-    // `put` would store the newline that --print-value-only adds.
+    // `put` would store the newline that --print-value-only adds to binary data or to complete lines.
     let feedsValueToPut = isSimple && options.printsValueOnly && invocation.context.feedsPut
 
     // Print the count alone in JSON or for a person. Otherwise it requires -w fields, as in etcdctl.
@@ -144,6 +144,10 @@ struct GetPrinter {
     } else if invocation.personReadsMessages, KubernetesObject(kv.value)?.isJSON == false {
       invocation.inform("this Kubernetes object is stored in a binary format; add -w yaml to print it as kubectl does")
     }
-    invocation.console.write([UInt8](kv.value))
+    // --print-value-only ends a line of text, as `while read` needs. `put` removes that newline again.
+    let endsLine =
+      options.printsValueOnly && invocation.console.result == nil && kv.value.last != UInt8(ascii: "\n")
+      && !kv.value.contains(0) && String(validating: kv.value, as: UTF8.self) != nil
+    if endsLine { invocation.console.writeLine(kv.value) } else { invocation.console.write([UInt8](kv.value)) }
   }
 }

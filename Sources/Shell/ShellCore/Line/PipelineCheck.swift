@@ -83,8 +83,9 @@ struct PipelineCheck: Sendable {
           allowed.append(1)
           if !pipeline.isHandled { predicateFiles.append((paths[index] + ".false", name)) }
         }
-        // `2>/dev/null` says that the user expects a failure. The incomplete output must still not be stored.
-        let output = isLast || (stage.isSilenced && !isStored) ? "''" : pipes[index]
+        // `2>/dev/null` says that the user expects a failure. The incomplete output must still not be stored,
+        // but a fallback after `||` must not be appended to it either.
+        let output = isLast || (stage.isSilenced && (!isStored || pipeline.isHandled)) ? "''" : pipes[index]
         let input = index == 0 || isPrinter[index] ? "''" : pipes[index - 1]
         let statuses = allowed.map(String.init).joined(separator: " ")
         let arguments = "\(input) \(output) '\(statuses)' '\(pipeline.isHandled ? "" : name)'"

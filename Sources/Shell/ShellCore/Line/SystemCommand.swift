@@ -31,7 +31,8 @@ struct SystemCommand: Sendable {
       calls.append(rest)
       guard let flagsWithValues = Self.launchers[program.programName] else { break }
       rest.removeFirst()
-      if program.programName == "command", ["-v", "-V"].contains(rest.first?.text) { break }  // It only looks up a name.
+      // `command -v` only looks up a name.
+      if program.programName == "command", ["-v", "-V"].contains(rest.first?.text) { break }
       while let word = rest.first?.text {
         let isFlag = word.hasPrefix("-")
         guard isFlag || word.first?.isNumber == true || rest.first?.assignedName != nil else { break }

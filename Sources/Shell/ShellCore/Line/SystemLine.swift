@@ -84,10 +84,15 @@ package struct SystemLine: Sendable {
 
   /// The first `$NAME` that is not set, but resembles one of etch's variables.
   func mistypedName(in variables: Variables) -> String? {
+    unsetNames(variables).first { variables.name(similarTo: $0) != nil }
+  }
+
+  /// The names of the `$NAME`s that nothing sets, and that have no default.
+  func unsetNames(_ variables: Variables) -> [String] {
     // These builtins may set any variable.
-    if outline.commands.contains(where: { [".", "eval", "source"].contains($0.name) }) { return nil }
+    if outline.commands.contains(where: { [".", "eval", "source"].contains($0.name) }) { return [] }
     let names = outline.tokens.flatMap(\.variables).filter { $0.range.count > $0.name.utf8.count }.map(\.name)
-    return names.first { isUnset($0, variables) && variables.name(similarTo: $0) != nil }
+    return names.filter { isUnset($0, variables) }
   }
 
   /// True if the variable is set neither by etch, the environment, the system shell nor the line itself.

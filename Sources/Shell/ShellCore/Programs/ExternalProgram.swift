@@ -47,7 +47,8 @@ package struct ExternalProgram {
         guard ["etch", "etcdctl"].contains(call[index].programName) else { return false }
         let next = call[(index + 1)...].first?.text ?? ""
         let isClientFlag = GlobalFlags.all.contains { next == "--\($0.name)" || next.hasPrefix("--\($0.name)=") }
-        return index == call.startIndex || isClientFlag || table.beginsCommand(next)
+        let hasCommandAfterFlags = next.hasPrefix("-") && call[(index + 1)...].contains { table.beginsCommand($0.text) }
+        return index == call.startIndex || isClientFlag || hasCommandAfterFlags || table.beginsCommand(next)
       }
       guard let start else { return nil }
       let losesEnvironment = calls.contains { $0.first?.programName == "sudo" && !$0.contains { $0.text == "-E" } }

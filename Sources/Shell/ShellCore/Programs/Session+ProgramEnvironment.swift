@@ -52,7 +52,10 @@ extension Session {
   }
 
   func programVariables(for line: SystemLine) throws(ShellError) -> [(String, String)] {
-    try variables.forPrograms(in: line.text) + endpointVariables
+    if !variables.withdrawn.isEmpty, let name = line.unsetNames(variables).first(where: variables.withdrawn.contains) {
+      throw .badArguments("there is no variable \(name)", cause: "the `let` that was to set it has failed")
+    }
+    return try variables.forPrograms(in: line.text) + endpointVariables
   }
 
   /// True if one of `endpoints` belongs to this session's cluster. Over SSH, addresses local to the host don't count.

@@ -76,7 +76,7 @@ extension Runbook {
       switch name {
       case "cd": "remove the line, and write the full name of each key and file"
       case "set": "for a key, write `etch set` and its full name; otherwise, remove the line"
-      default: "for keys, write `etch \(name)` and their full names; for files, put ! before the line"
+      default: "for keys, put `etch` before the line and write their full names; for files, put ! before it"
       }
     return .badArguments(
       "in a script with lines for Bash, `\(name)` may be Bash's command or etch's", remedy: remedy, at: first)

@@ -19,7 +19,7 @@ package struct Variables: Sendable {
   /// The variables that may need hiding, with the reasons: credentials, and values computed from credentials or keys.
   package private(set) var traced: [String: TracedValue] = [:]
   /// The variables whose `let` has failed. The system shell would take them for empty ones.
-  private var withdrawn: Set<String> = []
+  private(set) var withdrawn: Set<String> = []
   /// True in a check of a script, where made-up values stand for the results of `let`.
   package var hasPlaceholders = false
 
@@ -116,9 +116,6 @@ package struct Variables: Sendable {
   /// The variables as environment entries for a system shell line. Omits values that are binary or too long, and throws
   /// if the line uses such a variable.
   func forPrograms(in line: String) throws(ShellError) -> [(String, String)] {
-    if let name = withdrawn.first(where: { values[$0] == nil && Self.isNamed($0, in: line) }) {
-      throw .badArguments("there is no variable \(name)", cause: "the `let` that was to set it has failed")
-    }
     var environment: [(String, String)] = []
     for (name, value) in values {
       let text = String(validating: value, as: UTF8.self)

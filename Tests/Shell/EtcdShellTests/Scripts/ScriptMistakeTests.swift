@@ -88,7 +88,7 @@ struct ScriptMistakeTests {
     Mistake("echo a > b", "quote it", repair: "echo a '>' b"),
     Mistake("put /k >", "quote it", repair: "put /k '>'", "/k=>"),
     Mistake("put /k &&", "quote it", repair: "put /k '&&'", "/k=&&"),
-    Mistake("echo done && put /k 1", "own line", repair: "echo done\nput /k 1", "/k=1"),
+    Mistake("echo done && put /k 1", "run: put /k 1", repair: "echo done\nput /k 1", "/k=1"),
     Mistake("lock /l -- true && false", "sh -c", repair: "lock /l -- sh -c 'true && true'"),
     Mistake("lock /l -- true x; put /k 1", "own line", repair: "lock /l -- true x\nput /k 1", "/k=1"),
     Mistake("lock /l -- true > out.txt", "sh -c", repair: "lock /l -- sh -c 'true > /dev/null'"),
@@ -122,7 +122,7 @@ struct ScriptMistakeTests {
     Mistake("assert version(/dns/*) = 0\nput /k 1", "quote the name", repair: "assert version('/dns/*') = 0"),
     Mistake(":set patterns on\nassert version(/no/*) = 0", "quote it", repair: "assert version('/no/*') = 0"),
     Mistake("txn if version(/t/) = 0 then put /k 1", "quote the name", repair: "txn if version('/t/') = 0 then get /n"),
-    Mistake("etcdctl get /n\nrm /n", "`etch rm` and", repair: "etcdctl get /n\netch rm /n", "-/n"),
+    Mistake("etcdctl get /n\nrm /n", "put `etch` before", repair: "etcdctl get /n\netch rm /n", "-/n"),
     Mistake("cd /t\netcdctl del /n", "full name", repair: "etcdctl del /t/a/k", "-/t/a/k"),
   ]
 
@@ -140,6 +140,7 @@ struct ScriptMistakeTests {
       (#"{"a": "$env", "b": "$who"}"#, #"{"a": "prod", "b": "a\"b"}"#),
       (#""{\"b\": \"$who\"}""#, #"{"b": "a\"b"}"#), (#"{"dir": "C:\\$env"}"#, #"{"dir": "C:\\prod"}"#),
       (#"{"\$schema": "x"}"#, #"{"$schema": "x"}"#), (#"{"ip": "$(POD_IP)"}"#, #"{"ip": "$(POD_IP)"}"#),
+      ("<< E\na: \"C:\\\\$env\"\nE", "a: \"C:\\\\prod\"\n"),
       ("<< E\n$env \\$env\nE", "prod $env\n"), ("<< 'E'\n$env\nE", "$env\n"), ("<<- E\n\ta\n\tE", "a\n"),
       ("<<E\n{\"a\": \"$who\"}\n{\"b\": 1}\nE", "{\"a\": \"a\\\"b\"}\n{\"b\": 1}\n"),
       ("<<E\n  E\n${PORT:8080}\nE", "  E\n${PORT:8080}\n"), ("http://h/?a=1&b=2", "http://h/?a=1&b=2"),
