@@ -36,7 +36,7 @@ package struct TextFileReader {
     var text = piece ?? []
     if var start = head.take() {
       start += text
-      if piece != nil, try needsMore(after: start) {
+      if piece != nil, try needsMore(after: start, endingWith: text) {
         head = start
         return []
       }
@@ -53,8 +53,8 @@ package struct TextFileReader {
     return text
   }
 
-  private func needsMore(after start: [UInt8]) throws(ShellError) -> Bool {
-    guard TextFile.isUTF16(start) else { return start.count < Self.headSizeMax && !start.contains(Self.newline) }
+  private func needsMore(after start: [UInt8], endingWith piece: [UInt8]) throws(ShellError) -> Bool {
+    guard TextFile.isUTF16(start) else { return start.count < Self.headSizeMax && !piece.contains(Self.newline) }
     var meter = InputMeter(name, remedy: "save the file as UTF-8")
     try meter.add(text: start.count)
     return true
