@@ -1,4 +1,5 @@
 # The directory whose WAL ends with the highest term and index has every acknowledged write, whatever its revision
+# shellcheck disable=SC2154  # `expect` and `refuse` set $output.
 
 start n1 n2 n3 --election-timeout 3000
 etcdctl put first 1

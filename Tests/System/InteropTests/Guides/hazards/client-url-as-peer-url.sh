@@ -1,4 +1,5 @@
 # A member's client URL is refused as a peer URL, unless the user insists
+# shellcheck disable=SC2154  # `expect` and `refuse` set $output.
 
 start n1
 refuse 'is also the client URL of n1' etch member add n2 "$(client n1)" --learner

@@ -1,4 +1,5 @@
 # A copy of a running member's database file is recent, and a restore is refused if the WAL beside the file has more
+# shellcheck disable=SC2154  # `expect` and `refuse` set $output.
 
 start n1
 etcdctl put early copied

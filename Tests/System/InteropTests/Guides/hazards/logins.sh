@@ -1,4 +1,5 @@
 # Logins work as in etcdctl: with a colon in the name, a token from a file, and members that have different JWT keys
+# shellcheck disable=SC2154  # `expect` and `refuse` set $output.
 # Needs: curl
 
 for name in n1 n2; do echo "key of $name" >"$name.key"; done
