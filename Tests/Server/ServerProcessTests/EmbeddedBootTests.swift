@@ -39,15 +39,16 @@ import Testing
       echo backup > b.db; touch -t 202001010000 b.db
       for attempt in 1 2; do "$ETCH" --data-dir dta \(command); echo $?; done; cat b.db
       """)
-    #expect(output.text == "128\n128\nbackup\n", "\(output.errorText)")
+    let status = command.hasPrefix("-c") ? 128 : 1  // A single command doesn't even create the directory.
+    #expect(output.text == "\(status)\n\(status)\nbackup\n", "\(output.errorText)")
   }
 
-  @Test("An empty data directory may replace its own backup, and one with keys any backup")
+  @Test("A data directory with keys may replace any backup")
   func intended() async throws {
     let output = try await folder.bash(
       """
       set -e
-      for attempt in 1 2; do "$ETCH" --data-dir d -c 'snapshot save b.db'; done
+      echo backup > b.db
       touch -t 202001010000 b.db; "$ETCH" --data-dir d put a 1; "$ETCH" --data-dir d snapshot save b.db
       """)
     #expect(output.status == 0, "\(output)")
@@ -56,7 +57,7 @@ import Testing
   @Test(
     "No data directory is created only to be read",
     arguments: [
-      ("get --prefix a", true), ("--readonly -c 'get --prefix a'", true), ("--dry-run -c 'put a 1'", true),
+      ("get --prefix a", false), ("--readonly -c 'get --prefix a'", true), ("--dry-run -c 'put a 1'", true),
       ("status", false), ("health", false),
     ])
   func onlyRead(command: String, succeeds: Bool) async throws {

@@ -62,13 +62,13 @@ final class Stage: Sendable {
   init(
     on node: any Etcd, lab: (any Lab)? = nil, mode: Session.Mode = .script, program: ProgramName = .etch,
     isTerminal: Bool = false,
-    whenCalled: @escaping @Sendable () -> Void = {}
+    hasMonitor: Bool = true, whenCalled: @escaping @Sendable () -> Void = {}
   ) throws {
     self.node = node
     witness = Witness(base: node, whenCalled: whenCalled)
     var used = Session.Node(etcd: witness, name: "memory", kind: .memory)
     used.lab = lab
-    used.monitor = CallMonitor()
+    if hasMonitor { used.monitor = CallMonitor() }
     session = Session(
       node: used,
       console: Console(

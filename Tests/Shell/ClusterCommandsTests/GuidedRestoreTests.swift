@@ -14,7 +14,7 @@ struct GuidedRestoreTests {
   init() async throws {
     try await run(
       """
-      etch --nodes 1 -c 'put /registry/services/web 1' -c 'snapshot save single.db'
+      etch --data-dir single -c 'put /registry/services/web 1' -c 'snapshot save single.db'
       etch snapshot restore single.db --data-dir old \(Self.etcdutlFlags)
       etch --from-snapshot old snapshot save backup.db
       """)
@@ -108,7 +108,7 @@ struct GuidedRestoreTests {
     arguments: ["live --move-old-data", "live/member", "live/member/wal"])
   func runningMember(directory: String) async throws {
     let restore = "snapshot restore live.db --member default --data-dir \(directory)"
-    let text = try await run("etch --data-dir live -c 'snapshot save live.db' -c '\(restore)'", status: 1)
+    let text = try await run("etch --data-dir live -c 'put a 1' -c 'snapshot save live.db' -c '\(restore)'", status: 1)
     #expect(text.contains("still running") && commands(in: text).isEmpty, "\(text)")
   }
 
@@ -163,7 +163,7 @@ struct GuidedRestoreTests {
       let text = try await run("etch snapshot restore backup.db \(arguments)", status: status)
       #expect(text.contains(expected) && commands(in: text).isEmpty, "\(text)")
     }
-    #expect(try await run("ls -A") == "backup.db\nold\nsingle.db\n")
+    #expect(try await run("ls -A") == "backup.db\nold\nsingle\nsingle.db\n")
   }
 
   @Test("A member that never started is left out")

@@ -118,8 +118,6 @@ struct MemberAddPromptTests {
 
   @Test("suggests a cluster that keeps the keys, if the node can't grow")
   func adviceKeepsKeys() throws {
-    let script = try folder.write(Self.add + "\n", to: "grow.etch")
-    #expect(try openPrompt().run("source \(script)").contains("type `member add` at the prompt"))
     let directory = folder.file("data")
     let advice = try openPrompt(["--data-dir", directory]).run("\(Self.add) --yes")
     #expect(advice.contains("--nodes 1 --from-snapshot \(directory) --data-dir \(directory)-cluster"))

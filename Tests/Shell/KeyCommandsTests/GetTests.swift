@@ -33,7 +33,7 @@ struct GetTests {
   @Test(
     "Scripts get none of these",
     arguments: [
-      ("get /b/", 4), ("get /b/*", 4), ("log /b/", 4), ("ls /*/d", 4), ("rm /b/*", 4), ("find serv", 0),
+      ("get /b/", 4), ("get /b/*", 4), ("log /b/", 4), ("ls /*/d", 128), ("rm /b/*", 128), ("find serv", 0),
       ("ls /a /b", 128),
       ("rm /a/x /b/x", 128), ("assert --fails rm /a/x /b/x", 128), ("diff -r /a /b", 128),
     ])

@@ -62,7 +62,7 @@ struct ExportFileTests {
   func minimalSystem() async throws {
     let output = try await runInShell(
       """
-      PATH=/nonexistent "$ETCH" --nodes 1 -c 'put a 1' -c 'get a > f'
+      PATH=/nonexistent "$ETCH" --nodes 1 -c 'put a 1' -c 'get a | cat'
       mkdir scratch; TMPDIR=scratch VISUAL=dirname etch --nodes 1 -c 'put a 1' -c 'edit a' 2>&1 | grep -x scratch
       """)
     #expect(output.text.hasSuffix("127\n  cause:  cannot run sh: No such file or directory\nscratch\n"), "\(output)")

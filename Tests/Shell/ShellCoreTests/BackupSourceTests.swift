@@ -13,13 +13,14 @@ struct BackupSourceTests {
   }
 
   @Test(
-    "A verdict and a write say what they apply to", arguments: [["status"], ["cluster-health"], ["put", "a", "2"]])
+    "A verdict says what it applies to, and a write is refused",
+    arguments: [["status"], ["cluster-health"], ["put", "a", "2"]])
   func singleCommand(words: [String]) async throws {
     let output = try await Program.run(Program.etch, flags + words)
-    #expect(output.status == 0 && output.errorText.contains("temporary copy"), "\(output)")
+    #expect(output.status == (words[0] == "put" ? 128 : 0) && output.errorText.contains("temporary copy"), "\(output)")
   }
 
-  @Test("So does a write at the prompt")
+  @Test("A write at the prompt says what it applies to")
   func prompt() throws {
     let terminal = try PseudoTerminal.run(
       Program.etch, arguments: flags, environment: ["HOME": folder.path, "NO_COLOR": "1"], columns: 200, rows: 24)

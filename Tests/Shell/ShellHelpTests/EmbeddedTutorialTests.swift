@@ -101,7 +101,7 @@ struct EmbeddedTutorialTests {
 
   @Test("is what a standalone node's refusals lead to", arguments: ["member add b http://b:2380", "lab start b"])
   func refusal(line: String) async throws {
-    let output = try await folder.bash(#""$ETCH" --data-dir d \#(line)"#)
+    let output = try await folder.bash(#""$ETCH" --data-dir d put a 1; "$ETCH" --data-dir d \#(line)"#)
     #expect(output.status != 0 && output.errorText.contains("--nodes 1"), "\(output)")
   }
 

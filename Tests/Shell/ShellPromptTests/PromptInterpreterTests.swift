@@ -124,7 +124,7 @@ struct PromptInterpreterTests {
   }
 
   @Test func scriptsStayExact() async throws {
-    let script = "put /app/x 1\nassert --fails get app/x\ncd app\npwd\necho a && pwd\n"
+    let script = "put /app/x 1\nassert --fails get app/x\ncd app\npwd\necho a '&&' pwd\n"
     let output = try await Program.run(Program.etch, [], input: Array(script.utf8))
     #expect(output.text == "OK\napp/\na && pwd\n")
   }

@@ -82,7 +82,7 @@ import Testing
       ["--command-timeout", "--password=geheim", "get", "a"], ["--user joe:geheim", "get", "a"],
       ["--echo", "-c", "put /a '-----BEGIN PRIVATE KEY-----\ngeheim=='"],
       ["--echo", "-c", "put /db/password --geheim"],
-      ["--check", "-c", "put /db/password << E\ngeheim\nE"],
+      ["--check", "-c", "put /db/password << E\ngeheim\nE "],
       ["-c", "connect joe:geheim@127.0.0.1:1"], ["-c", "connect http://joe:geheim/x@127.0.0.1:1"],
       ["-c", "connect http://joe:geheim@127.0.0.1:1"], ["--endpoints", "http://joe:geheim@127.0.0.1:1", "get", "a"],
     ])

@@ -47,8 +47,8 @@ struct UnattendedGuardTests {
     (.stopsOnlyWithAll, "job --nodes 1 -c '!date'"),
     (.stopsOnlyWithAll, "cat missing | job"),
     (.stopsOnlyWithAll, "true | job"),
-    (.stopsOnlyWithAll, "job -c 'del /app/*' -c 'put /after 1'"),
-    (.stopsOnlyWithAll, "job -c 'del /dns/*'"),
+    (.stops, "job -c 'del /app/*' -c 'put /after 1'"),
+    (.passes, "job -c 'del /dns/*'"),
     (.stops, "job -v env= -c 'put /$env/app/config 1'"),
     (.passes, "job -v ns= -c 'put $ns/app/config 1'"),
     (.stops, "echo 'two words' | job user add joe --interactive=false"),
@@ -56,10 +56,10 @@ struct UnattendedGuardTests {
     (.passes, "job export /leased/ a.yaml --format yaml"),
     (.stops, "unset ETCDCTL_ENDPOINTS; echo 'endpoint health' | job --dial-timeout 1s"),
     (.stopsOnlyWithAll, "unset ETCDCTL_ENDPOINTS; job --data-dir typo del --prefix /a"),
-    (.stopsOnlyWithAll, "job health 0.1s --nodes 1"),
+    (.stops, "job health 0.1s --nodes 1"),
     (.passes, "job --nodes 3 endpoint health"),
-    (.stopsOnlyWithAll, "job put /k v --listen http://127.0.0.1:0"),
-    (.stopsOnlyWithAll, "job -c 'etcdctl put /f 1' -c 'rm /f'"),
+    (.stops, "job put /k v --listen http://127.0.0.1:0"),
+    (.stops, "job -c 'etcdctl put /f 1' -c 'rm /f'"),
   ]
 
   @Test(arguments: TestTier.sample(jobs, every: 3))
@@ -90,6 +90,7 @@ struct UnattendedGuardTests {
 
   @Test("The setting also applies to a batch")
   func setting() async throws {
-    #expect(try await etch("--nodes", "1", "--batch", "-c", ":set warnings-as-errors all\ndel /a/*").status == 128)
+    let script = ":set warnings-as-errors all\ndel --prefix /a/ --exclude 'b|c'"
+    #expect(try await etch("--nodes", "1", "--batch", "-c", "put /a/b 1", "-c", script).status == 128)
   }
 }

@@ -153,7 +153,11 @@ struct LineSource {
           let then = ledger.state(at: revision)
           let all = Set(keys(in: state) + keys(in: then))
           if all.isEmpty, !isPrefix { return nil }
-          return Dictionary(uniqueKeysWithValues: all.map { ($0, then.keys[$0]?.leased(in: state)) })
+          // Among many keys, those that have a lease stay, and those whose lease has ended don't return.
+          let reverted = all.filter {
+            !isPrefix || (state.keys[$0]?.lease ?? 0) == 0 && state.leases.contains(then.keys[$0]?.lease ?? 0)
+          }
+          return Dictionary(uniqueKeysWithValues: reverted.map { ($0, then.keys[$0]?.leased(in: state)) })
         }, pastRevision: revision, guarded: source)
     default:
       let (file, writes) = try export(ledger)

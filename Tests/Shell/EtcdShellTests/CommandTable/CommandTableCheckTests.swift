@@ -33,7 +33,8 @@ struct CommandTableCheckTests {
   /// Runs a line as far as its first request, so that no key decides its outcome.
   private func start(_ line: String, flag: String, on node: EtcdNode) async throws -> Stage.Outcome {
     let canceller = TaskCanceller<Stage.Outcome, Never>()
-    let stage = try Stage(on: node, whenCalled: canceller.cancel)
+    // `monitor` would wait forever without a request.
+    let stage = try Stage(on: node, hasMonitor: false, whenCalled: canceller.cancel)
     stage.session.change { ($0.isStrict, $0.writes) = (flag == "--strict", flag == "--atomic" ? .atomic : .direct) }
     let outcome = await canceller.start { Task { await stage.run(line) } }.value
     await stage.session.jobs.stopAll()

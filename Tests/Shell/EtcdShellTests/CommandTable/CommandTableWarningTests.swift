@@ -50,7 +50,9 @@ struct CommandTableWarningTests {
         return try Launch(arguments: arguments.map { Array($0.utf8) }, environment: [:], isInteractive: false).warnings
       }
       #expect(try warnings([]).isEmpty, "\(line)")
-      let isUsed = flag == "--local" && line.hasPrefix("snapshot restore")
+      let isUsed =
+        (flag == "--local" && line.hasPrefix("snapshot restore"))
+        || (flag == "--data-dir=a" && line.contains("--data-dir"))
       #expect(try warnings([flag]).count == (isUsed ? 0 : 1), "\(line)")
     }
   }

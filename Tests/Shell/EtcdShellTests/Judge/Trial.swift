@@ -89,13 +89,23 @@ struct Trial {
     switch line.meaning {
     case .prints(let lines): return lines(readable(state), ledger) != nil
     case .history(let isPrefix): return isPrefix || state.keys[line.names[0]] != nil
-    case .writes: return !isReadOnly || isDryRun
+    case .writes: return (!isReadOnly || isDryRun) && !wouldEndLease
     case .undo:
       guard let undone, undone.isIntact, ledger.compacted <= ledger.states[undone.start].revision else { return false }
       let isDisturbed = ledger.states[(undone.start + 1)...].contains { state in
         !state.isByShell && state.writes.keys.contains(where: names)
       }
       return isPartial || !isDisturbed && undone.before.values.allSatisfy { state.leases.contains($0?.lease ?? 0) }
+    }
+  }
+
+  /// True if it was refused, because a key that has or had a lease would lose it.
+  private var wouldEndLease: Bool {
+    guard message.contains("would never expire"), let intended = intended(in: ledger.states[start]) else {
+      return false
+    }
+    return intended.contains { key, new in
+      new?.lease == 0 && ledger.states.contains { ($0.keys[key]?.lease ?? 0) != 0 }
     }
   }
 

@@ -58,7 +58,7 @@ struct ContextCredentialTests {
     let both = ["--endpoints", "\(first.clientURL),\(second.clientURL)"]
     for (arguments, warning) in [
       (both + ["put", "a", "1"], "different clusters"), (both + ["--batch", "-c", "put a 1"], "different clusters"),
-      (["--endpoints", first.clientURL, "--keep-going", "-c", "use typo", "-c", "put a 1"], "because `use` failed"),
+      (["--endpoints", first.clientURL, "--keep-going", "-c", "use typo", "-c", "put a 1"], "`use` failed"),
     ] {
       let output = try await etch(["--warnings-as-errors"] + arguments)
       #expect(output.status != 0 && output.errorText.contains(warning), "\(output)")
