@@ -385,7 +385,7 @@ def restore_with(right, wrong):
     for member in cluster.members:
         lines = [f"put key {value}" for value in (wrong if member is odd else right)] + [f"snapshot save {member.name}.db"]
         words = [word for line in lines for word in ("-c", line)]
-        spawn([given.etch, *words], cwd=cluster.desk, stdout=DEVNULL, stderr=DEVNULL).wait()
+        spawn([given.etch, "--nodes", "1", *words], cwd=cluster.desk, stdout=DEVNULL, stderr=DEVNULL).wait()
         cluster.run("snapshot", "restore", f"{member.name}.db", "--name", member.name, "--data-dir", member.folder,
                     "--initial-cluster", cluster.initial(), "--initial-advertise-peer-urls", member.peer_url)
     cluster.start()

@@ -54,7 +54,7 @@ import Testing
       """)
     #expect(
       output.text.lines() == [
-        "-rw------- 0", "-rw------- 0", "-rw-r--r-- 4242", "cannot write to shared/pipe, which belongs to another user",
+        "-rw------- 0", "-rw------- 0", "-rw-r----- 4242", "cannot write to shared/pipe, which belongs to another user",
       ])
   }
 

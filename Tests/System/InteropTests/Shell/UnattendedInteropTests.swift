@@ -19,9 +19,9 @@ import Testing
       \(start)
       seq 1000 1600 | sed 's|.*|put /a/& \(String(repeating: "v", count: 10_000))|' | etch --batch >/dev/null
       mkfifo pipe; etch export /a/ >pipe & exec 3<pipe
-      read -r <&3; kill -\(signal) $!; read -r <&3; kill -\(signal) $!; tail -n 1 <&3
+      read -r <&3; kill -\(signal) $!; read -r <&3; kill -\(signal) $!; echo "last line: $(tail -n 1 <&3)."
       """)
-    #expect(piped.text.hasSuffix("{"), "\(piped.text.prefix(100))")
+    #expect(piped.text.contains("last line: {."), "\(piped.text.prefix(100))")
     etcd.freeze()
     let filed = try await runInShell(
       """
