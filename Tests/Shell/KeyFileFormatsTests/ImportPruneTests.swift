@@ -53,12 +53,15 @@ struct ImportPruneTests {
     #expect(
       review.output.hasSuffix("~ /app/y\n- /app/b\n") && review.errors.contains("Error: the import would be refused"))
     let unasked = try await after(puts + "import %f.yaml --into /app", ["f.yaml": "a: 2\ny: 2\n"])
-    #expect(unasked.keys.contains("/app/y=1") && unasked.errors.contains("these keys would never expire: /app/y\n"))
+    #expect(
+      unasked.keys.contains("/app/y=1") && unasked.errors.contains("these keys would lose their leases: /app/y\n"))
     let same = try await after(puts + "import %f.yaml --into /app\nassert lease(/app/y) != 0", ["f.yaml": "y: 1\n"])
     #expect(same.errors == "kept these keys because they have a lease: /app/y\n")
-    let restarted = try await after(
-      puts + "export /app/y %y.ndjson\nput /app/y 2 --ttl 2h\nimport %y.ndjson\nassert value(/app/y) = 2")
+    let restart = puts + "export /app/y %y.ndjson\nput /app/y VALUE --ttl 2h\nimport %y.ndjson"
+    let restarted = try await after(restart.replacing("VALUE", with: "1"))
     #expect(restarted.errors.hasSuffix("kept these keys because they have a lease: /app/y\n"), "\(restarted)")
+    let changed = try await after(restart.replacing("VALUE", with: "2"))
+    #expect(changed.keys.contains("/app/y=2") && changed.errors.contains("would lose their leases: /app/y\n"))
     #expect(
       try await after(puts + "import %f.yaml --into /app --yes", ["f.yaml": "a: 2\ny: 2\n"]).errors
         == "warning: these keys are detached from their leases and will no longer expire: /app/y\n")

@@ -144,10 +144,14 @@ struct GetPrinter {
     } else if invocation.personReadsMessages, KubernetesObject(kv.value)?.isJSON == false {
       invocation.inform("this Kubernetes object is stored in a binary format; add -w yaml to print it as kubectl does")
     }
-    // --print-value-only ends a line of text, as `while read` needs. `put` removes that newline again.
-    let endsLine =
-      options.printsValueOnly && invocation.console.result == nil && kv.value.last != UInt8(ascii: "\n")
-      && !kv.value.contains(0) && String(validating: kv.value, as: UTF8.self) != nil
-    if endsLine { invocation.console.writeLine(kv.value) } else { invocation.console.write([UInt8](kv.value)) }
+    let needsNewline = options.printsValueOnly && invocation.console.result == nil && Self.losesNewline(kv.value)
+    if needsNewline { invocation.console.writeLine(kv.value) } else { invocation.console.write([UInt8](kv.value)) }
+  }
+
+  /// True if `put` removes a newline after this value again. It doesn't after binary data, or several complete lines.
+  private static func losesNewline(_ value: some BidirectionalCollection<UInt8>) -> Bool {
+    let newline = UInt8(ascii: "\n")
+    if value.last == newline, value.dropLast().contains(newline) { return false }
+    return !value.contains(0) && String(validating: value, as: UTF8.self) != nil
   }
 }

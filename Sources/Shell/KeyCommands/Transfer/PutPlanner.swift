@@ -63,18 +63,26 @@ struct PutPlanner {
       status: ExitStatus.invalidInput)
   }
 
-  /// Throws if a value without a lease would replace a key that has one, such as a lock, and so make it permanent.
+  /// Throws if a new value would take a key, such as a lock, from its lease.
   func checkDetachment(of keys: [KeyValue], replacing stored: (Data) -> KeyValue?) throws(ShellError) {
     if mayDetach || isDiff { return }
     var detached = ChangeSet.Sample()
-    for kv in keys where kv.lease == 0 {
-      if let old = stored(kv.key), old.lease != 0, !layout.isSame(old.value, kv.value) { detached.add(kv.key) }
+    for kv in keys {
+      if let old = stored(kv.key), wouldDetach(old, by: kv), !layout.isSame(old.value, kv.value) {
+        detached.add(kv.key)
+      }
     }
     if detached.count == 0 { return }
     throw ShellError(
-      "these keys would never expire: \(detached.listed)", cause: "they have leases, but the source has none for them",
+      "these keys would lose their leases: \(detached.listed)",
+      cause: "the source has other values for them, and other leases or none",
       remedy: "skip them with --exclude, or add \(consent) to detach them from their leases",
       status: ExitStatus.invalidInput)
+  }
+
+  /// Without a lease the key would never expire, and nobody would renew the source's. kine's leases are only TTLs.
+  private func wouldDetach(_ stored: KeyValue, by kv: KeyValue) -> Bool {
+    stored.lease != 0 && stored.lease != kv.lease && (kv.lease == 0 || !leases.etcd.isKine)
   }
 
   /// The step that writes `kv`, which must have passed ``checkLeases(of:leaseTTLs:)``; empty if the key is unchanged. A
@@ -84,12 +92,9 @@ struct PutPlanner {
   {
     var kv = kv
     var step = ChangeSet.Step()
-    if !mayDetach, let stored, stored.lease != 0, stored.lease != kv.lease {
-      // A running program renews the stored lease, and nobody would renew the source's. kine's leases are only TTLs.
-      if kv.lease == 0 ? layout.isSame(stored.value, kv.value) : !leases.etcd.isKine {
-        keptKeys.add(kv.key)
-        return step
-      }
+    if !mayDetach, let stored, wouldDetach(stored, by: kv), layout.isSame(stored.value, kv.value) {
+      keptKeys.add(kv.key)
+      return step
     }
     if kv.lease == 0 {
       if let stored, stored.lease != 0 { detachedKeys.add(kv.key) }

@@ -101,7 +101,9 @@ struct Trial {
 
   /// True if it was refused, because a key that has or had a lease would lose it.
   private var wouldEndLease: Bool {
-    guard message.contains("would never expire"), let intended = intended(in: ledger.states[start]) else {
+    guard message.contains(/would never expire|would lose their leases/),
+      let intended = intended(in: ledger.states[start])
+    else {
       return false
     }
     return intended.contains { key, new in
