@@ -17,6 +17,11 @@ struct PreviousReleaseTests {
     let keys: String
   }
 
+  /// The messages of the breaks that changes.md lists: a file is checked before it runs, and keys keep their leases.
+  private var listedBreaks: Regex<Substring> {
+    /no line of \S+ was run|would never expire|would lose their leases|with a lease|have a lease|lease has ended/
+  }
+
   /// The lines of one of the judge's sessions, with a snapshot of the keys that they begin with.
   private struct GeneratedScript {
     let folder = TemporaryFolder()
@@ -42,15 +47,16 @@ struct PreviousReleaseTests {
       await session.end()
     }
 
-    func outcome(of program: String, _ strictness: [String]) async throws -> Outcome {
+    func outcome(of program: String, _ strictness: [String]) async throws -> (Outcome, errors: String) {
       let data = folder.file("data")
       defer { try? FileManager.default.removeItem(atPath: data) }
       let script = try folder.write(text, to: "script.etch")
       let node = ["--from-snapshot", folder.file("start.db"), "--data-dir", data]
       let run = try await Program.run(program, node + flags + strictness + ["-f", script])
-      let keys = try await Program.run(program, ["--data-dir", data, "get", "--prefix", "", "-w", "ndjson"])
+      let source = FileManager.default.fileExists(atPath: data) ? node.suffix(2) : node.prefix(2)
+      let keys = try await Program.run(program, source + ["get", "--prefix", "", "-w", "ndjson"])
       try #require(keys.status == 0, "\(keys)")
-      return Outcome(status: run.status, output: run.text, keys: keys.text)
+      return (Outcome(status: run.status, output: run.text, keys: keys.text), run.errorText)
     }
   }
 
@@ -62,9 +68,10 @@ struct PreviousReleaseTests {
     var statuses: [Int32: Int] = [:]
     for seed in first..<first + UInt64(TestTier.count(merge: 100)) {
       let script = try await GeneratedScript(seed: seed)
-      let old = try await script.outcome(of: try #require(previous), strictness)
-      let new = try await script.outcome(of: Program.etch, strictness)
-      #expect(new == old, "seed \(seed), \(script.flags.suffix(1))\n\(script.text)")
+      let (old, _) = try await script.outcome(of: try #require(previous), strictness)
+      let (new, errors) = try await script.outcome(of: Program.etch, strictness)
+      if new != old, errors.contains(listedBreaks) { continue }
+      #expect(new == old, "seed \(seed), \(script.flags.suffix(1))\n\(script.text)\(errors)")
       statuses[old.status, default: 0] += 1
     }
     print("exit statuses with \(strictness): \(statuses)")
