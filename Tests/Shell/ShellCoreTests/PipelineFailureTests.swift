@@ -59,7 +59,7 @@ struct PipelineFailureTests {
     #expect(try await run("let v = get /app/port | \(line)").status != 0)
   }
 
-  @Test("--print-value-only adds no newline before put, and naming etcdctl is not running it")
+  @Test("put stores no newline that --print-value-only has added, and naming etcdctl is not running it")
   func exactValue() async throws {
     let outcome = try await run(
       """

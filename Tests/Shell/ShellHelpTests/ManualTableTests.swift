@@ -16,8 +16,8 @@ struct ManualTableTests {
     arguments: [
       ("Asks for confirmation | yes | no | no", "del --prefix /", "1\n", "1\n"),
       (
-        "are literal until `:set patterns on` | are literal", "get /z*z --count-only -w fields | grep Count",
-        "\"Count\" : 0\n", "\"Count\" : 0\n"
+        "are literal or refused until `:set patterns on` | are literal", "get /z*z --count-only -w fields | grep Count",
+        "", "\"Count\" : 0\n"
       ),
       ("works until a compaction | is unavailable", "undo > out; test -s out && echo works", "works\n", ""),
       ("| the value | the key and the value", "get /zz > out; cat out", "1", "/zz\n1\n"),

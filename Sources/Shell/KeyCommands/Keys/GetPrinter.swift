@@ -35,7 +35,7 @@ struct GetPrinter {
     isOneKey = request.rangeEnd.isEmpty
     let isSimple = invocation.format == .simple
     let printsKeysAndValues = isSimple && options.content != .keys && !options.printsValueOnly
-    // `put` would store the newline that --print-value-only adds to binary data or to complete lines.
+    // `put` would store the newline that --print-value-only adds to binary data.
     let feedsValueToPut = isSimple && options.printsValueOnly && invocation.context.feedsPut
 
     // Print the count alone in JSON or for a person. Otherwise it requires -w fields, as in etcdctl.
@@ -144,14 +144,7 @@ struct GetPrinter {
     } else if invocation.personReadsMessages, KubernetesObject(kv.value)?.isJSON == false {
       invocation.inform("this Kubernetes object is stored in a binary format; add -w yaml to print it as kubectl does")
     }
-    let needsNewline = options.printsValueOnly && invocation.console.result == nil && Self.losesNewline(kv.value)
+    let needsNewline = options.printsValueOnly && invocation.console.result == nil && !PipedPut.isBinary(kv.value)
     if needsNewline { invocation.console.writeLine(kv.value) } else { invocation.console.write([UInt8](kv.value)) }
-  }
-
-  /// True if `put` removes a newline after this value again. It doesn't after binary data, or several complete lines.
-  private static func losesNewline(_ value: some BidirectionalCollection<UInt8>) -> Bool {
-    let newline = UInt8(ascii: "\n")
-    if value.last == newline, value.dropLast().contains(newline) { return false }
-    return !value.contains(0) && String(validating: value, as: UTF8.self) != nil
   }
 }

@@ -85,14 +85,20 @@ struct PipedPut {
     }
     invocation.traceWrite(of: value, to: key, from: [trace.result(result.value)])
     guard wentThroughProgram else { return (value, source) }
-    return (Self.value(of: Data(result.output), from: source, replacing: old), source)
+    return (self.value(of: Data(result.output), from: source, replacing: old), source)
+  }
+
+  static func isBinary(_ data: Data) -> Bool {
+    let hasControlBytes = data.contains { $0 < UInt8(ascii: " ") && !"\t\n\r\u{c}\u{1b}".utf8.contains($0) }
+    return hasControlBytes || String(validating: data, as: UTF8.self) == nil
   }
 
   /// Decides about the final newline, which most programs add to any text. Binary output is left as it is.
-  private static func value(of output: Data, from source: Data?, replacing old: Data?) -> Data {
-    let hasControlBytes = output.contains { $0 < UInt8(ascii: " ") && !"\t\n\r\u{c}\u{1b}".utf8.contains($0) }
-    if hasControlBytes || String(validating: output, as: UTF8.self) == nil { return output }
+  private func value(of output: Data, from source: Data?, replacing old: Data?) -> Data {
+    if Self.isBinary(output) { return output }
+    let newline = Self.newline
     let text = output.last == newline ? output.dropLast() : output
+    if invocation.inner?.flags.isGiven(GetFlags.valueOnly) == true { return Data(text) }  // It has added the newline.
     if old?.last == newline { return text + [newline] }
     return text.contains(newline) && source?.last == newline ? output : Data(text)
   }
