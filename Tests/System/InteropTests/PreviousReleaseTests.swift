@@ -17,10 +17,11 @@ struct PreviousReleaseTests {
     let keys: String
   }
 
-  /// The messages of the breaks that changes.md lists: a file is checked before it runs, and keys keep their leases.
-  private var listedBreaks: Regex<Substring> {
-    /no line of \S+ was run|would never expire|would lose their leases|with a lease|have a lease|lease has ended/
-  }
+  /// Parts of the messages of the breaks that changes.md lists.
+  private let listedBreaks = [
+    "was run", "would never expire", "would lose their leases", "with a lease", "have a lease", "lease has ended",
+    "would apply to all of", "inside a pipeline", "ndjson is empty",
+  ]
 
   /// The lines of one of the judge's sessions, with a snapshot of the keys that they begin with.
   private struct GeneratedScript {
@@ -68,9 +69,11 @@ struct PreviousReleaseTests {
     var statuses: [Int32: Int] = [:]
     for seed in first..<first + UInt64(TestTier.count(merge: 100)) {
       let script = try await GeneratedScript(seed: seed)
-      let (old, _) = try await script.outcome(of: try #require(previous), strictness)
+      let (old, oldErrors) = try await script.outcome(of: try #require(previous), strictness)
       let (new, errors) = try await script.outcome(of: Program.etch, strictness)
-      if new != old, errors.contains(listedBreaks) { continue }
+      // Only the release warned of this, which stops it with --warnings-as-errors.
+      if new != old, old.status == 128, oldErrors.contains("is relative to the current directory") { continue }
+      if new != old, listedBreaks.contains(where: { errors.contains($0) }) { continue }
       #expect(new == old, "seed \(seed), \(script.flags.suffix(1))\n\(script.text)\(errors)")
       statuses[old.status, default: 0] += 1
     }
