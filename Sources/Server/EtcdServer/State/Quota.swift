@@ -20,13 +20,17 @@ struct Quota: Sendable {
 
   /// The memory that deleting a key takes until the next compaction.
   private static let bytesPerDeletion = 200
+  /// The memory for writing a checkpoint, and for reading a WAL file at a restart. It doesn't shrink with the store.
+  private static let bytesForFiles = 40 << 20
 
   init(_ configuration: NodeConfiguration) {
     limit = configuration.quotaLimit
     isEmbedded = configuration.isEmbedded
     var memory = configuration.memoryBytes
-    // A node with a log also keeps up to two chunks of its entries in memory.
-    if case .folder = configuration.durability { memory -= 2 * configuration.logRetention.byteCount }
+    if case .folder = configuration.durability {
+      // A node with a log also keeps up to two chunks of its entries in memory.
+      memory -= 2 * configuration.logRetention.byteCount + min(Self.bytesForFiles, memory / 3)
+    }
     memoryLimit = configuration.quotaBackendBytes == 0 ? memory : .max
   }
 
