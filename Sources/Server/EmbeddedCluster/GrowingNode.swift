@@ -80,6 +80,11 @@ extension GrowingNode: Etcd {
     try await forward { etcd throws(EtcdError) in try await etcd.call(rpc, request, at: endpoint) }
   }
 
+  /// Keeps the node's shortcut for a put, which ``call(_:_:at:)`` would pass by.
+  public func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
+    try await forward { etcd throws(EtcdError) in try await etcd.put(request) }
+  }
+
   public func leaseKeepAlive(_ request: LeaseKeepAliveRequest) async throws(EtcdError) -> LeaseKeepAliveResponse {
     try await forward { etcd throws(EtcdError) in try await etcd.leaseKeepAlive(request) }
   }

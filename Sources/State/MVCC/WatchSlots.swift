@@ -36,6 +36,6 @@ public struct WatchSlots<Value: Sendable>: Sendable {
   }
 
   public var all: [(id: WatchTable.ID, value: Value)] {
-    zip(ids, slots).compactMap { id, value in value.map { (id, $0) } }
+    slots.indices.compactMap { index in slots[index].map { (ids[index], $0) } }
   }
 }

@@ -145,6 +145,6 @@ extension Word {
   fileprivate var isPlain: Bool {
     if mayHaveVariables || mayBeShellSyntax { return false }
     guard endsBare, let last = bytes.last else { return !endsInEscapedBlank }
-    return !";&|<>".utf8.contains(last)
+    return !last.isOperatorSign && last != UInt8(ascii: ";") && last != UInt8(ascii: "&")
   }
 }

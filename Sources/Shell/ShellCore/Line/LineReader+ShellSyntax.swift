@@ -127,7 +127,7 @@ extension ShellError {
       word.attachedOperator == nil,
       parameters[index].isKey || [.directory, .file].contains(parameters[index].kind),
       let offset = word.bytes.indices.first(where: { offset in
-        "|<>".utf8.contains(word.bytes[offset]) && !word.valueParts.contains { $0.contains(offset) }
+        word.bytes[offset].isOperatorSign && !word.valueParts.contains { $0.contains(offset) }
       })
     else { return nil }
     let sign = Character(Unicode.Scalar(word.bytes[offset]))

@@ -11,9 +11,12 @@ extension Word {
   ///
   /// Nil for a command-line argument, which must have been quoted to get past the calling shell.
   package var sign: Statement.Tail.Operator? {
-    guard bytes.count <= 2, let first = bytes.first, "|<>".utf8.contains(first), origin == .bare, endsBare else {
-      return nil
-    }
+    guard bytes.count <= 2, bytes.first?.isOperatorSign == true, origin == .bare, endsBare else { return nil }
     return Statement.Tail.Operator(rawValue: text)
   }
+}
+
+extension UInt8 {
+  /// True for `|`, `<` and `>`. This runs for every byte of a script's keys, where a search in a string is too slow.
+  var isOperatorSign: Bool { self == UInt8(ascii: "|") || self == UInt8(ascii: "<") || self == UInt8(ascii: ">") }
 }
