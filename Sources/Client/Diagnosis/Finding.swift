@@ -51,10 +51,7 @@ package struct Finding: Sendable, Equatable {
   package var member: String?
   /// The member's ID, which safety checks prefer because names need not be unique; nil if only the name is known.
   private var memberID: UInt64?
-  package let text: String  // The wording that reports show.
-  /// The error message of `cluster-health` when it fails with this finding. Scripts may match it, so it must stay
-  /// stable. It equals ``text`` unless the initializer's `plainly` argument supplies a clearer text.
-  package let message: String
+  package let text: String
   /// Supporting lines, such as log excerpts, that a report prints below the text.
   package var evidence: [String] = []
   package var measure: Measure?
@@ -66,16 +63,14 @@ package struct Finding: Sendable, Equatable {
   var sharedText: String?
 
   init(
-    _ code: Code, _ severity: Severity, of member: (any FindingSubject)? = nil, _ message: String,
-    plainly text: String? = nil,
+    _ code: Code, _ severity: Severity, of member: (any FindingSubject)? = nil, _ text: String,
     _ measure: Measure? = nil, remedy: String? = nil, run commands: [SuggestedCommand] = []
   ) {
     self.code = code
     self.severity = severity
     self.member = member?.subjectName
     memberID = member?.subjectID
-    self.text = text ?? message
-    self.message = message
+    self.text = text
     self.measure = measure
     self.remedy = remedy
     self.commands = commands

@@ -71,8 +71,7 @@ package struct SpaceRepair: Sendable {
     // Compaction would delete the history that shows which member has the correct data.
     if diagnosis.observation.isRaised(.corrupt) {
       throw EtcdError(
-        .failedPrecondition, "the alarm CORRUPT is raised, too, and must be resolved first",
-        plainly: "the CORRUPT alarm is also raised and must be resolved first; no alarm was disarmed",
+        .failedPrecondition, "the CORRUPT alarm is also raised and must be resolved first; no alarm was disarmed",
         remedy: SharedAdvice.differingData())
     }
     let obstacle = diagnosis.findings.first { finding in
@@ -89,7 +88,7 @@ package struct SpaceRepair: Sendable {
 
   private static func refusal(cause: String, remedy: String = "see `status` for details") -> EtcdError {
     EtcdError(
-      .failedPrecondition, "cannot make room", plainly: "cannot free database space", cause: cause, remedy: remedy)
+      .failedPrecondition, "cannot free database space", cause: cause, remedy: remedy)
   }
 
   /// The learners whose database is nearly full, or whose size or quota is unknown.

@@ -10,7 +10,6 @@ struct CallFacts: Sendable {
   var commandTimeout: Duration
 }
 
-// In these errors, `plainly:` is a clearer message for a terminal. Scripts may match the first message, so it stays.
 extension EtcdError {
   /// Converts a failed call's status, with cause and remedy if known.
   init(_ status: GRPCStatus, _ facts: CallFacts) {
@@ -66,7 +65,7 @@ extension EtcdError {
     let proxy = "the proxy at \(facts.endpoint)"
     func unanswered(_ cause: String, _ remedy: String) -> EtcdError {
       EtcdError(
-        code, "\(proxy) got no answer from etcd", plainly: "\(proxy) received no response from etcd",
+        code, "\(proxy) received no response from etcd",
         cause: "\(cause) (HTTP status \(status))", remedy: facts.withWriteWarning(remedy))
     }
     return switch status {
@@ -83,17 +82,16 @@ extension EtcdError {
     case 413:
       // Use the code and the closing words of etcd's own error, so that callers recognize it and send less.
       EtcdError(
-        .invalidArgument, "\(proxy) refused the call: request is too large",
-        plainly: "\(proxy) rejected the request because it is too large",
+        .invalidArgument, "\(proxy) rejected the request because it is too large",
         cause: "the request exceeds the proxy's size limit (HTTP status 413); nothing was applied",
         remedy: "use smaller values or transactions, or raise the proxy's limit (client_max_body_size in nginx)")
     case 429:
       EtcdError(
-        code, "\(proxy) refused the call", plainly: "\(proxy) rejected the request",
+        code, "\(proxy) rejected the request",
         cause: "the proxy's rate limit was exceeded (HTTP status 429)", remedy: "try again later")
     case 401, 403:
       EtcdError(
-        code, "\(facts.endpoint) refused the call", plainly: "\(facts.endpoint) rejected the request",
+        code, "\(facts.endpoint) rejected the request",
         cause: "the request was rejected by a server other than etcd (HTTP status \(status))",
         remedy: "if the endpoint is a proxy, check its access rules; otherwise use the client URL of an etcd server")
     default: nil
@@ -103,8 +101,7 @@ extension EtcdError {
   /// The error for a call that got no response within the command's time limit.
   static func unanswered(_ facts: CallFacts) -> EtcdError {
     EtcdError(
-      .deadlineExceeded, "no answer from \(facts.endpoint) within \(facts.commandTimeout.secondsText)",
-      plainly: "no response from \(facts.endpoint) within \(facts.commandTimeout.secondsText)",
+      .deadlineExceeded, "no response from \(facts.endpoint) within \(facts.commandTimeout.secondsText)",
       remedy: facts.withWriteWarning("allow more time with --command-timeout"))
   }
 

@@ -35,7 +35,7 @@ public final class RemoteEtcd: Etcd {
   init(_ configuration: Configuration, sharing shared: MemberDialer?) throws(EtcdError) {
     guard !configuration.endpoints.isEmpty else {
       throw EtcdError(
-        .invalidArgument, "no endpoint is given", plainly: "no endpoint was specified",
+        .invalidArgument, "no endpoint was specified",
         remedy: "specify an endpoint with --endpoints")
     }
     var parsed: [Endpoint] = []

@@ -24,7 +24,7 @@ struct ClusterDirectory: Sendable {
       let names = text.split(separator: "\n").map(String.init)
       return names.isEmpty ? nil : names
     } catch {
-      throw EtcdError("cannot read the cluster's folder", plainly: "cannot read the cluster's data directory", error)
+      throw EtcdError("cannot read the cluster's data directory", error)
     }
   }
 
@@ -34,7 +34,7 @@ struct ClusterDirectory: Sendable {
       try disk.replace(nodesFile, with: Array((names.joined(separator: "\n") + "\n").utf8))
     } catch {
       throw EtcdError(
-        "cannot write the cluster's folder", plainly: "cannot write to the cluster's data directory", error)
+        "cannot write to the cluster's data directory", error)
     }
   }
 
@@ -77,7 +77,7 @@ struct ClusterDirectory: Sendable {
       try disk.syncDirectory(path)
     } catch {
       throw EtcdError(
-        "cannot set aside the folder of \(name)", plainly: "cannot rename the old data directory of \(name)", error)
+        "cannot rename the old data directory of \(name)", error)
     }
   }
 }

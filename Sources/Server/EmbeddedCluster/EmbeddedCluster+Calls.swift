@@ -145,7 +145,7 @@ extension EmbeddedCluster {
     }
     if let member { return member }
     throw EtcdError(
-      .invalidArgument, "no node is at \(endpoint)", plainly: "no node has the endpoint \(endpoint)",
+      .invalidArgument, "no node has the endpoint \(endpoint)",
       remedy: "use one of these endpoints: \(endpoints.joined(separator: ", "))")
   }
 }

@@ -29,8 +29,7 @@ public final class EmbeddedCluster: Sendable {
     public var openPorts: @Sendable (EtcdNode, [String]) async throws(EtcdError) -> ClusterPorts = {
       _, urls throws(EtcdError) in
       throw EtcdError(
-        .unimplemented, "nothing can listen on \(urls.joined(separator: ", "))",
-        plainly: "cannot listen on \(urls.joined(separator: ", "))")
+        .unimplemented, "cannot listen on \(urls.joined(separator: ", "))")
     }
 
     public init(nodeCount: Int, folder: String? = nil) {
@@ -79,8 +78,7 @@ public final class EmbeddedCluster: Sendable {
     if isNew, try folder.holdsSingleNode() {
       let copy = (folder.path.hasSuffix("/") ? String(folder.path.dropLast()) : folder.path) + "-cluster"
       throw EtcdError(
-        .failedPrecondition, "\(folder.path) holds the data of a single node",
-        plainly: "\(folder.path) is the data directory of a single node, not of a cluster",
+        .failedPrecondition, "\(folder.path) is the data directory of a single node, not of a cluster",
         remedy: "omit --nodes, or copy the keys into a new cluster",
         run: [
           .system("etch --nodes \(String(configuration.nodeCount)) --from-snapshot \(folder.path) --data-dir \(copy)")

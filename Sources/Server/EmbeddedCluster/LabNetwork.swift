@@ -188,8 +188,7 @@ public final class LabNetwork: Sendable {
       answer.complete(
         .failure(
           EtcdError(
-            .deadlineExceeded, "\(name) does not answer within \(timeout)",
-            plainly: "\(name) did not respond within \(timeout)")))
+            .deadlineExceeded, "\(name) did not respond within \(timeout)")))
     }
     send(
       Packet { [self] node in

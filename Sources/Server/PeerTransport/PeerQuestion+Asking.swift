@@ -53,7 +53,7 @@ extension PeerQuestion {
       // A decoding error is reported below, as an invalid response.
     }
     throw EtcdError(
-      .internal, "the member's answer cannot be read", plainly: "the member sent an invalid response",
+      .internal, "the member sent an invalid response",
       cause: "the response to \(request.path) was: \(response.text.prefix(200))",
       remedy: "check that this is the peer URL of an etcd member")
   }
@@ -81,7 +81,7 @@ extension PeerQuestion {
     if text == EtcdError.memberStarting.message { return .memberStarting }
     if text.hasPrefix("etcdserver: ") { return EtcdError(.failedPrecondition, text) }
     return EtcdError(
-      .unavailable, "the member refuses to answer", plainly: "the member rejected the request",
+      .unavailable, "the member rejected the request",
       cause: "the response to \(request.path) was: \(text)")
   }
 }

@@ -144,8 +144,7 @@ public final class EmbeddedPorts: Sendable {
     guard number > 0 else { return [first] }
     guard let url = try? EtcdURL(first), let next = url.withPortIncreased(by: number) else {
       throw EtcdError(
-        .invalidArgument, "there is no port for node \(number + 1) after \(first)",
-        plainly: "cannot derive a port for node \(number + 1) from the address \(first)",
+        .invalidArgument, "cannot derive a port for node \(number + 1) from the address \(first)",
         remedy: "specify an address for each node, separated by commas")
     }
     return [next]
@@ -164,8 +163,7 @@ public final class EmbeddedPorts: Sendable {
     server.givenDataDirectory = tls?.temporaryDirectory  // Where `auto-tls` looks for its certificate.
     if tls == nil, let url = server.listenClientURLs.first(where: \.scheme.isTLS) {
       throw EtcdError(
-        .invalidArgument, "\(url.text): the shell's own node doesn't support TLS",
-        plainly: "\(url.text): the embedded node has no certificate",
+        .invalidArgument, "\(url.text): the embedded node has no certificate",
         remedy: "use an http URL, or pass a --config-file that sets cert-file and key-file, or auto-tls")
     }
     return server

@@ -188,7 +188,7 @@ public struct ServeCommand: Sendable {
   ) -> Int32 {
     var metadata: Logger.Metadata = [:]
     if let error = error as? EtcdError {
-      metadata["error"] = "\(error.plainMessage ?? error.message)"
+      metadata["error"] = "\(error.message)"
       metadata["cause"] = error.cause.map { "\($0)" }
       metadata["remedy"] = error.remedy.map { "\($0)" }
       if !error.commands.isEmpty { metadata["run"] = "\(error.commands.map(\.text).joined(separator: "; "))" }

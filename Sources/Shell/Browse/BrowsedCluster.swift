@@ -45,7 +45,7 @@ actor BrowsedCluster {
       let isTransient = (error as? EtcdError)?.isUnavailableOrTimeout ?? false
       let failure = (error as? ExitAfterReport)?.summary ?? ShellError(any: error)
       let remedy = failure.remedyWithCommands.map { "remedy: \($0)" }
-      let text = [failure.plainMessage ?? failure.message, failure.cause, remedy].compactMap(\.self)
+      let text = [failure.inOwnWords.message, failure.cause, remedy].compactMap(\.self)
       send(.reply(request, .failed(text.joined(separator: "; "), isPermanent: !isTransient)))
     }
   }

@@ -144,8 +144,7 @@ package struct Connection: Sendable, Equatable {
       resolved.endpoints.removeAll { !$0.hasPrefix("https:") }
       if resolved.endpoints.isEmpty {
         throw ShellError(
-          "the SRV records of \(discovery.domain) name no endpoint with TLS",
-          plainly: "the SRV records of \(discovery.domain) do not list any TLS endpoints",
+          "the SRV records of \(discovery.domain) do not list any TLS endpoints",
           remedy: "remove --insecure-discovery=false, or specify the addresses with --endpoints")
       }
       // With secure discovery, the servers' certificates have to be valid for the domain.

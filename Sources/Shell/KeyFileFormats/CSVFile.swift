@@ -53,8 +53,7 @@ struct CSVFile {
       .dropLast()  // The last piece is the unsplit rest of the file.
     guard let start = lines.firstIndex(where: { Header($0) != nil }), let header = Header(lines[start]) else {
       throw text.error(
-        "\(text.name) has no header with the columns key and value",
-        plainly: "\(text.name) has no header row that names the columns `key` and `value`",
+        "\(text.name) has no header row that names the columns `key` and `value`",
         cause: "a header row is required to identify the columns",
         remedy: "add the line `key,value` at the top, using the same delimiter as the other lines")
     }
@@ -74,7 +73,7 @@ struct CSVFile {
       if name != "ttl", name != "lease" {
         text.note(message, kind: name, line: start + 1)
       } else if text.needsLeaseColumns {
-        try text.reportGap("\(column), which is left out", plainly: message, line: start + 1)
+        try text.reportGap(message, line: start + 1)
       } else {
         try text.warn(message, kind: name, line: start + 1)
       }
@@ -86,8 +85,7 @@ struct CSVFile {
       let line = file.line
       guard let row = file.row() else {
         throw text.flaw(
-          "has a quote that is never closed, or text after it",
-          plainly: "has an unclosed quote, or text after a closing quote",
+          "has an unclosed quote, or text after a closing quote",
           remedy: "double each quote character inside a quoted cell",
           line: line)
       }
@@ -129,7 +127,7 @@ struct CSVFile {
     let name = String(decoding: key, as: UTF8.self)
     if name.first?.isWhitespace == true || name.last?.isWhitespace == true {
       throw text.flaw(
-        "has blanks around the key \(Quoting.shown(key))", plainly: "has spaces around the key \(Quoting.shown(key))",
+        "has spaces around the key \(Quoting.shown(key))",
         remedy: "remove the spaces", line: line)
     }
     if value.first == Self.space || value.last == Self.space {

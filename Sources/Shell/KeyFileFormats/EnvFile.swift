@@ -106,7 +106,7 @@ struct EnvFile {
     if typed.contains(/\s[A-Za-z_]\w*=/) {
       if isExported {
         throw text.flaw(
-          "sets a second variable", plainly: "sets more than one variable",
+          "sets more than one variable",
           remedy: "put each variable on its own line, or quote the value", line: line)
       }
       try text.warn("has two assignments; the second is stored as part of the first value", kind: "=", line: line)

@@ -41,10 +41,9 @@ package struct ExportForm {
     return try page.map { kv throws(ShellError) in
       guard let name = renaming.exportedName(of: kv.key) else {
         throw ShellError(
-          "\(Quoting.shown(Array(kv.key))) is not below \(Quoting.quoted(renaming.strip)), so --strip can't name it",
-          plainly: """
-            the key \(Quoting.shown(Array(kv.key))) is outside the --strip directory \(Quoting.quoted(renaming.strip))
-            """,
+          """
+          the key \(Quoting.shown(Array(kv.key))) is outside the --strip directory \(Quoting.quoted(renaming.strip))
+          """,
           remedy: "end the prefix with a slash, or set --strip to a directory that contains all exported keys")
       }
       var kv = kv
@@ -72,13 +71,11 @@ package struct ExportForm {
       if let text = text(of: [kv], nesting?.nestedMap(of: [kv])), await readsBack(text, as: [kv]) { continue }
       let isText = [kv.key, kv.value].allSatisfy { String(validating: $0, as: UTF8.self) != nil }
       throw ShellError(
-        "\(Quoting.shown(Array(kv.key))) would not read back equal from --format \(format.rawValue)",
-        plainly: "\(Quoting.shown(Array(kv.key))) cannot be represented exactly in --format \(format.rawValue)",
+        "\(Quoting.shown(Array(kv.key))) cannot be represented exactly in --format \(format.rawValue)",
         cause: isText ? nil : "the key or its value contains bytes that are not UTF-8", remedy: remedy)
     }
     throw ShellError(
-      "these keys would not read back equal from a nested map",
-      plainly: "the keys cannot be represented exactly in a nested map",
+      "the keys cannot be represented exactly in a nested map",
       remedy: "omit --nested, --depth and --spread-lists to export a flat map")
   }
 

@@ -162,8 +162,7 @@ package struct ExportedPages {
       out.text(": ")
       guard isKeyText, out.text(kv.value, in: .json) else {
         throw ShellError(
-          "\(Quoting.shown(Array(kv.key))) has bytes that are not UTF-8, which a JSON map can't hold",
-          plainly: "\(Quoting.shown(Array(kv.key))) contains binary data, which --format json cannot store",
+          "\(Quoting.shown(Array(kv.key))) contains binary data, which --format json cannot store",
           remedy: "export with --format yaml, or without --format")
       }
       if recordLikeMembers.isEmpty || KeyRecords.fields.contains(Array(kv.key)) {

@@ -162,8 +162,7 @@ package struct KeyFile: KeyPages {
     if content == .empty || hasNoEntries { isExplicitlyEmpty = true }
     if !isMap, content == .text, layout != MapLayout() {
       throw text.error(
-        "--depth and --spread-lists are for maps of JSON or YAML, and \(text.name) is none",
-        plainly: "\(text.name) is not a JSON or YAML map, so --depth and --spread-lists do not apply",
+        "\(text.name) is not a JSON or YAML map, so --depth and --spread-lists do not apply",
         remedy: "omit --depth and --spread-lists")
     }
     return keys
@@ -173,8 +172,7 @@ package struct KeyFile: KeyPages {
     switch format {
     case nil:
       throw text.error(
-        "the format of \(text.name) can't be told from its name or its first lines",
-        plainly: "cannot detect the format of \(text.name) from its name or its first lines",
+        "cannot detect the format of \(text.name) from its name or its first lines",
         remedy: """
           specify the format with --format: \
           \(KeyFileFormat.allCases.filter { $0 != .folder }.map(\.rawValue).joined(separator: ", "))
@@ -182,7 +180,7 @@ package struct KeyFile: KeyPages {
       )
     case .folder:
       throw text.error(
-        "\(text.name) is not a folder", plainly: "\(text.name) is not a directory", remedy: "omit --format folder")
+        "\(text.name) is not a directory", remedy: "omit --format folder")
     case .env: return inDirectory(try EnvFile.keys(in: await plainText(), &text))
     case .properties: return inDirectory(try PropertiesFile.keys(in: await plainText(orLatin1: true), &text))
     case .csv: return inDirectory(try CSVFile.keys(in: await plainText(), &text))
@@ -218,7 +216,7 @@ package struct KeyFile: KeyPages {
     }
     if try await text.nextJSON() != nil {
       throw text.flaw(
-        "follows a map of keys", plainly: "has more JSON after the end of the map",
+        "has more JSON after the end of the map",
         cause: "a JSON file must contain either a single map, or records with the fields key and value")
     }
     isEnclosed = true
@@ -270,7 +268,7 @@ package struct KeyFile: KeyPages {
     }
     if let profile = documents.dropFirst().first(where: \.isSpringProfile) {
       throw text.flaw(
-        "begins a profile of Spring", plainly: "starts a Spring profile",
+        "starts a Spring profile",
         cause: "the profile's keys would be mixed with the keys of the other YAML documents",
         remedy: "put each document in a separate file", line: profile.place?.line)
     }
@@ -284,7 +282,7 @@ package struct KeyFile: KeyPages {
       let line = documents[1].place?.line
       if isForPruning {
         throw text.flaw(
-          "begins a second document, whose keys are mixed with the first's", plainly: problem,
+          problem,
           remedy: "remove the line with ---, or put each document in a separate file", line: line)
       }
       try text.warn(problem, kind: "documents", line: line)

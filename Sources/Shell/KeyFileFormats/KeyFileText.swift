@@ -136,7 +136,7 @@ package struct KeyFileText {
       text += next.bytes
       if nesting.isInString {
         throw flaw(
-          "ends within a string", plainly: "has an unterminated string",
+          "has an unterminated string",
           cause: "a quote is missing, or the file was truncated", line: next.number)
       }
       if nesting.depth <= 0 {
@@ -151,7 +151,7 @@ package struct KeyFileText {
     }
     if text.isEmpty { return nil }
     throw flaw(
-      "begins JSON that has no end", plainly: "starts a JSON value that is never closed",
+      "starts a JSON value that is never closed",
       cause: "the file may have been truncated")
   }
 
@@ -164,7 +164,7 @@ package struct KeyFileText {
     }
     if head.starts(with: "```".utf8) {
       throw flaw(
-        "begins a code block of Markdown", plainly: "starts a Markdown code block", remedy: "remove the lines with ```")
+        "starts a Markdown code block", remedy: "remove the lines with ```")
     }
     if head.prefix(2).contains(0) {
       throw flaw(
@@ -175,10 +175,10 @@ package struct KeyFileText {
   // MARK: Errors and warnings
 
   package func error(
-    _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil
+    _ message: String, cause: String? = nil, remedy: String? = nil
   ) -> ShellError {
     ShellError(
-      message.escapingControls, plainly: plainMessage?.escapingControls, cause: cause?.escapingControls,
+      message.escapingControls, cause: cause?.escapingControls,
       remedy: remedy ?? "see `help import` for the supported formats", status: ExitStatus.invalidInput)
   }
 
@@ -188,10 +188,10 @@ package struct KeyFileText {
 
   /// An error about one line, by default the line on which the last JSON value began.
   func flaw(
-    _ problem: String, plainly plainText: String? = nil, cause: String? = nil, remedy: String? = nil, line: Int? = nil
+    _ problem: String, cause: String? = nil, remedy: String? = nil, line: Int? = nil
   ) -> ShellError {
     let place = "line \(line ?? self.line) of \(name)"
-    return error("\(place) \(problem)", plainly: plainText.map { "\(place) \($0)" }, cause: cause, remedy: remedy)
+    return error("\(place) \(problem)", cause: cause, remedy: remedy)
   }
 
   /// Throws if an unquoted name begins or ends with a character that nobody would see in the key.
@@ -229,8 +229,8 @@ package struct KeyFileText {
   }
 
   /// Throws because something is missing from the file, or can't be imported. Only warns if `remedyForGaps` is nil.
-  mutating func reportGap(_ problem: String, plainly plainText: String? = nil, line: Int?) throws(ShellError) {
-    if let remedyForGaps { throw flaw(problem, plainly: plainText, remedy: remedyForGaps, line: line) }
-    try warn(plainText ?? problem, kind: problem, line: line)
+  mutating func reportGap(_ problem: String, line: Int?) throws(ShellError) {
+    if let remedyForGaps { throw flaw(problem, remedy: remedyForGaps, line: line) }
+    try warn(problem, kind: problem, line: line)
   }
 }

@@ -49,10 +49,10 @@ package struct KeyFolder {
       && String(validating: line, as: UTF8.self) != nil
   }
 
-  private func refusal(_ name: String, _ flaw: String, plainly plainText: String? = nil, remedy: String) -> ShellError {
+  private func refusal(_ name: String, _ flaw: String, remedy: String) -> ShellError {
     let file = Quoting.quoted("\(path)/\(name)".utf8)
     return ShellError(
-      "\(file) \(flaw)", plainly: plainText.map { "\(file) \($0)" }, remedy: remedy, status: ExitStatus.invalidInput)
+      "\(file) \(flaw)", remedy: remedy, status: ExitStatus.invalidInput)
   }
 
   // MARK: Listing
@@ -89,15 +89,14 @@ package struct KeyFolder {
         if status.st_mode & S_IFMT == S_IFLNK {
           guard followsLinks else {
             throw refusal(
-              name, "is a link", plainly: "is a symbolic link",
+              name, "is a symbolic link",
               remedy: "remove the symbolic link, or export to another directory")
           }
           realPath = PosixDisk.resolvingSymlinks(realPath)
           guard stat(realPath, &status) == 0, realPath.utf8.starts(with: "\(root)/".utf8), !parents.contains(realPath)
           else {
             throw refusal(
-              name, "is a link that is broken, or leads out of the folder or in a circle",
-              plainly: "is a symbolic link that is broken, forms a loop or points outside the directory",
+              name, "is a symbolic link that is broken, forms a loop or points outside the directory",
               remedy: "replace the link with a copy of its target")
           }
         }
@@ -106,7 +105,7 @@ package struct KeyFolder {
         case S_IFREG: listing.files.append(name)
         default:
           throw refusal(
-            name, "is neither a file nor a folder", plainly: "is not a regular file or a directory",
+            name, "is not a regular file or a directory",
             remedy: "move the file out of the directory")
         }
       }
@@ -123,7 +122,7 @@ package struct KeyFolder {
       let listing = try listing(followsLinks: true)
       if let mark = listing.hidden.first(where: { $0.hasSuffix(Self.unfinishedMark) }) {
         throw refusal(
-          mark, "shows that an export has not finished", plainly: "was left behind by an unfinished export",
+          mark, "was left behind by an unfinished export",
           remedy: "run the export again, because files may be missing or out of date")
       }
       if let name = listing.files.first(where: { name in Self.leftoverSuffixes.contains { name.hasSuffix($0) } }) {
@@ -195,12 +194,12 @@ package struct KeyFolder {
     var bytes = try file.read(min(size, Self.fileSizeMax), at: 0)
     if ForeignFile.isDatabase(head: bytes) {
       throw refusal(
-        name, "is a database of etcd", plainly: "is an etcd database",
+        name, "is an etcd database",
         remedy: "to read the database, pass the snapshot file or its data directory; otherwise move the file elsewhere")
     }
     guard size <= Self.fileSizeMax else {
       throw refusal(
-        name, "has \(size) bytes, more than etcd takes", plainly: "is too large for an etcd value (\(size) bytes)",
+        name, "is too large for an etcd value (\(size) bytes)",
         remedy: "move the file out of the directory")
     }
     if bytes.last == Self.newline, Self.isOneLine(bytes) {
@@ -344,8 +343,7 @@ package struct KeyFolder {
     _ name: [UInt8], cause: String, remedy: String = "export with --format yaml, which supports any key name"
   ) -> ShellError {
     ShellError(
-      "\(Quoting.shown(name)) cannot be the name of a file",
-      plainly: "the key \(Quoting.shown(name)) cannot be used as a file name", cause: cause, remedy: remedy)
+      "the key \(Quoting.shown(name)) cannot be used as a file name", cause: cause, remedy: remedy)
   }
 }
 

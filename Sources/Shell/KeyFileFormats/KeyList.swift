@@ -21,15 +21,14 @@ struct KeyList {
       return keys.append(KeyValue(key, value))
     }
     if keys[first.index].value == value { return }
-    let scriptProblem = "gives \(Quoting.shown(Array(key))) a second value"  // Stable, as scripts may match it.
-    let problem = "repeats the key \(Quoting.shown(Array(key))) with a different value"  // For a terminal.
+    let problem = "repeats the key \(Quoting.shown(Array(key))) with a different value"
     guard lastWins else {
       throw text.flaw(
-        scriptProblem, plainly: problem, cause: first.line.map { "the first value is on line \($0)" },
+        problem, cause: first.line.map { "the first value is on line \($0)" },
         remedy: "remove one of the two entries",
         line: line)
     }
-    try text.warn("\(problem); the last value is used", kind: scriptProblem, line: line)
+    try text.warn("\(problem); the last value is used", kind: problem, line: line)
     keys[first.index].value = value
   }
 }

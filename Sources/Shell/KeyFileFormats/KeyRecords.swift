@@ -64,7 +64,7 @@ struct KeyRecords {
   mutating func keys(in value: Document, _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
     let records = value.items ?? [value]
     guard records.allSatisfy({ $0.members != nil }) else {
-      throw text.flaw("holds no keys", plainly: "contains JSON that is not a key-value record", line: value.place?.line)
+      throw text.flaw("contains JSON that is not a key-value record", line: value.place?.line)
     }
     try detectEncoding(of: records, &text)
     var keys: [KeyValue] = []
@@ -93,7 +93,7 @@ struct KeyRecords {
     let couldBeBase64 = records.allSatisfy { $0["key"]?.base64 != nil && ($0["value"] ?? .text([])).base64 != nil }
     if couldBeBase64, revisionIndex != nil {
       throw text.flaw(
-        "could be text or Base64", plainly: "is ambiguous: the data could be plain text or Base64",
+        "is ambiguous: the data could be plain text or Base64",
         cause:
           "etcdctl writes Base64 and `export` writes plain text, but the order of the fields matches neither")
     }
@@ -124,8 +124,7 @@ struct KeyRecords {
     if count > records.count || response["more"]?.meaning == .bool(true) {
       let share = count > records.count ? "\(records.count) of \(count) keys" : "a part of the keys"
       try text.reportGap(
-        "has only \(share), as after `get --limit`",
-        plainly: "has only \(share); it may have been written by `get --limit`", line: text.line)
+        "has only \(share); it may have been written by `get --limit`", line: text.line)
     }
     var keys: [KeyValue] = []
     let isEtcdctlFormat = response["prev"] == nil  // Only etch's plain-text formats have the field `prev`.
@@ -159,8 +158,7 @@ struct KeyRecords {
       guard encoded != nil || isBase64 else { return try value.storedValue(in: file) }
       guard let bytes = value.base64 else {
         throw file.flaw(
-          "has a \(name)\(encoded == nil ? "" : "_base64") that is not Base64",
-          plainly: "has invalid Base64 in the field \(name)\(encoded == nil ? "" : "_base64")",
+          "has invalid Base64 in the field \(name)\(encoded == nil ? "" : "_base64")",
           remedy: encoded == nil && !isConsul ? Self.remedyForDecodedDump : nil, line: line)
       }
       return bytes
@@ -182,7 +180,7 @@ struct KeyRecords {
     hasReadKey = true
     if ttl != nil {
       throw text.flaw(
-        "gives \(Quoting.shown(Array(key))) a ttl", plainly: "sets a ttl field on the key \(Quoting.shown(Array(key)))",
+        "sets a ttl field on the key \(Quoting.shown(Array(key)))",
         cause: "in etcd only leases have a TTL, so the imported key would never expire",
         remedy: "remove the field, or write the key with `put --ttl`", line: line)
     }
@@ -201,7 +199,7 @@ struct KeyRecords {
     guard let lease = record["lease"], lease.meaning != .null, lease.string != "" else { return 0 }
     let isNumber = isDecimal || lease.meaning != .text
     guard let id = lease.string.flatMap({ isNumber ? Int64($0) : Numbers.hexID($0) }) else {
-      throw text.flaw("has a lease that is not an ID", plainly: "has an invalid lease ID", line: record.place?.line)
+      throw text.flaw("has an invalid lease ID", line: record.place?.line)
     }
     return id
   }

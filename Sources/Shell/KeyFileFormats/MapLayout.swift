@@ -49,7 +49,7 @@ package struct MapLayout: Equatable {
       }
       if document["apiVersion"] != nil, document["kind"] != nil, document["metadata"]?.members != nil {
         throw text.flaw(
-          "begins a Kubernetes manifest", plainly: "is the start of a Kubernetes manifest, which cannot be imported",
+          "is the start of a Kubernetes manifest, which cannot be imported",
           cause: "each field of the manifest would become a separate key",
           remedy: "use `kubectl apply` for manifests; to copy stored Kubernetes objects, use `export` without --format",
           line: line)
@@ -159,8 +159,7 @@ extension Document {
       return Data(try json().utf8)
     } catch {
       throw text.flaw(
-        "has a \(items == nil ? "map" : "list") that can't be stored",
-        plainly: "has a \(items == nil ? "map" : "list") that cannot be converted to JSON", cause: error.text,
+        "has a \(items == nil ? "map" : "list") that cannot be converted to JSON", cause: error.text,
         line: error.place?.line)
     }
   }

@@ -26,7 +26,7 @@ enum PropertiesFile {
       // Refuse a Git conflict marker, which Java's rules would silently read as a property.
       if part.starts(with: "<<<<<<< ".utf8) {
         throw text.flaw(
-          "begins a conflict of git", plainly: "has a git conflict marker", remedy: "resolve the merge conflict first",
+          "has a git conflict marker", remedy: "resolve the merge conflict first",
           line: lineNumber)
       }
       var line: [UInt8] = []
@@ -95,8 +95,7 @@ enum PropertiesFile {
     }
     guard let result = String(validating: units, as: UTF16.self) else {
       throw text.flaw(
-        #"has a \u escape that is half of a character"#,
-        plainly: #"has a \u escape that is an unpaired UTF-16 surrogate"#, line: line)
+        #"has a \u escape that is an unpaired UTF-16 surrogate"#, line: line)
     }
     return Data(result.utf8)
   }

@@ -113,8 +113,7 @@ package struct FlagReader {
         default: "set it in a context (see `help contexts`)"
         }
       return ShellError(
-        "--\(flag.name) cannot be set for a single command here",
-        plainly: "--\(flag.name) applies to the whole session and cannot be set for one command",
+        "--\(flag.name) applies to the whole session and cannot be set for one command",
         remedy: "pass the flag when you start etch, or \(alternative)", at: word)
     }
     if let remedy = remedy(forSpelling: "--\(name)") {

@@ -50,7 +50,7 @@ package struct HelpPage {
     let relatedFlags = flags.list(matching: SearchText(query))
     if answers.isEmpty, relatedFlags == nil {
       var error = table.unknownCommand(first)
-      error.plainMessage = "there is no help on \"\(first.shown)\""
+      error.message = "there is no help on \"\(first.shown)\""
       throw error
     }
     var section: ManualPage?

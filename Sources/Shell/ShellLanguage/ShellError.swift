@@ -6,12 +6,10 @@ import EtcdAPI
 ///       remedy: did you mean --prefix?                                 <- cause and remedy, where known
 public struct ShellError: Error, Sendable, Equatable {
   public var message: String
-  /// A clearer message for a terminal, if ``message`` has to stay as it is because scripts may match it.
-  public var plainMessage: String?
-  /// True if ``message`` is the text of etcdctl or the v2 API, so that a log needs ``plainMessage`` too.
-  private var copiesEtcdctl = false
-  /// Other messages that this error may have, depending on where output goes and whether secrets are shown. They are
-  /// only used for matching, and are never printed.
+  /// etch's own words, if ``message`` is a copy of the text of etcdctl or the v2 API.
+  public private(set) var ownMessage: String?
+  /// The messages from before secrets were masked in them, or from another audience. They are only used for matching,
+  /// and are never printed.
   public var otherWordings: [String] = []
   public var cause: String?
   /// The syntax of the command, if it was used incorrectly.
@@ -28,11 +26,10 @@ public struct ShellError: Error, Sendable, Equatable {
   public var missingSlashOffset: Int?
 
   public init(
-    _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, usage: String? = nil,
+    _ message: String, cause: String? = nil, usage: String? = nil,
     remedy: String? = nil, run commands: [SuggestedCommand] = [], status: Int32 = ExitStatus.error, at word: Word? = nil
   ) {
     self.message = message
-    self.plainMessage = plainMessage
     self.cause = cause
     self.usage = usage
     self.remedy = remedy
@@ -44,11 +41,11 @@ public struct ShellError: Error, Sendable, Equatable {
 
   /// An error in the arguments of a command; exits with ``ExitStatus/badArguments``.
   public static func badArguments(
-    _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, usage: String? = nil,
+    _ message: String, cause: String? = nil, usage: String? = nil,
     remedy: String? = nil, run commands: [SuggestedCommand] = [], at word: Word? = nil
   ) -> ShellError {
     ShellError(
-      message, plainly: plainMessage, cause: cause, usage: usage, remedy: remedy, run: commands,
+      message, cause: cause, usage: usage, remedy: remedy, run: commands,
       status: ExitStatus.badArguments,
       at: word)
   }
@@ -62,7 +59,7 @@ public struct ShellError: Error, Sendable, Equatable {
       default: ExitStatus.error
       }
     self.init(
-      error.message, plainly: error.plainMessage, cause: error.cause, remedy: error.remedy, run: error.commands,
+      error.message, cause: error.cause, remedy: error.remedy, run: error.commands,
       status: status)
   }
 
@@ -79,38 +76,41 @@ public struct ShellError: Error, Sendable, Equatable {
   public func rewording(_ transform: (String) -> String) -> ShellError {
     var error = self
     error.message = transform(message)
-    error.plainMessage = plainMessage.map(transform)
+    error.ownMessage = ownMessage.map(transform)
     error.otherWordings = otherWordings.map(transform)
     return error
   }
 
-  /// The same error with the text of etcdctl or the v2 API as its message. Its own message becomes the plain one.
+  /// The same error with the text of etcdctl or the v2 API as its message. It keeps its own as ``ownMessage``.
   public func copyingEtcdctl(_ text: String?) -> ShellError {
     guard let text else { return self }
     var error = self
-    error.plainMessage = message
+    error.ownMessage = message
     error.message = text
-    error.copiesEtcdctl = true
     return error
   }
 
-  /// The error for a log. If its message is a copy of etcdctl's, the plain message comes first in the cause.
-  public var explainedForLog: ShellError {
-    guard copiesEtcdctl else { return self }
+  /// The error without the text that it copies from etcdctl.
+  public var inOwnWords: ShellError {
     var error = self
-    error.cause = [plainMessage, cause].compactMap(\.self).joined(separator: "; ")
+    error.message = error.ownMessage.take() ?? message
+    return error
+  }
+
+  /// The error for a log. If its message is a copy of etcdctl's, etch's own comes first in the cause.
+  public var explainedForLog: ShellError {
+    guard let ownMessage else { return self }
+    var error = self
+    error.cause = [ownMessage, cause].compactMap(\.self).joined(separator: "; ")
     return error
   }
 
   /// Every message that a user or a script may have seen for this error.
-  public var wordings: [String] { [message, plainMessage].compactMap(\.self) + otherWordings }
+  public var wordings: [String] { [message, ownMessage].compactMap(\.self) + otherWordings }
 
   /// The message with its explanation.
-  ///
-  /// - Parameter isForPerson: false for a script, and under the name etcdctl.
-  public func text(forPerson isForPerson: Bool, formatter: SuggestedCommand.Formatter = \.promptLine) -> String {
+  public func text(formatter: SuggestedCommand.Formatter = \.promptLine) -> String {
     var text = message
-    if isForPerson, let plainMessage { text = plainMessage }
     if let cause { text += "\n  cause:  \(cause)" }
     if let usage { text += "\n  usage: \(usage)" }
     if let remedy { text += "\n  remedy: \(remedy)" }

@@ -14,19 +14,6 @@ extension LabAction {
     case .partition(let groups):
       "cut: " + groups.map { $0.joined(separator: ",") }.joined(separator: " | ")
         + (groups.count == 1 ? " | the others" : "")
-    case .delay(.zero, let from, let to): "\(from) -> \(to) takes no longer"
-    case .delay(let delay, let from, let to): "\(from) -> \(to) takes \(GoValue.text(delay)) longer"
-    case .drop(0, let from, let to): "\(from) -> \(to) loses nothing"
-    case .drop(let share, let from, let to): "\(from) -> \(to) loses \(Percent.text(share))"
-    case .slowDisk(let node, .zero): "an fsync of \(node) takes no longer"
-    case .slowDisk(let node, let delay): "an fsync of \(node) takes \(GoValue.text(delay)) longer"
-    case .heal: "the network is whole"
-    }
-  }
-
-  /// A clearer version of ``text`` for a terminal. ``text`` keeps its wording, because scripts may match it.
-  public var plainText: String {
-    switch self {
     case .delay(.zero, let from, let to): "messages from \(from) to \(to) are no longer delayed"
     case .delay(let delay, let from, let to): "messages from \(from) to \(to) are delayed by \(GoValue.text(delay))"
     case .drop(0, let from, let to): "messages from \(from) to \(to) are no longer dropped"
@@ -34,7 +21,6 @@ extension LabAction {
     case .slowDisk(let node, .zero): "fsync on \(node) is no longer delayed"
     case .slowDisk(let node, let delay): "each fsync on \(node) is delayed by \(GoValue.text(delay))"
     case .heal: "removed all network and disk faults"
-    case .stop, .kill, .start, .pause, .resume, .partition: text
     }
   }
 }

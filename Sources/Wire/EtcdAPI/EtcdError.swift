@@ -54,8 +54,6 @@ public struct EtcdError: Error, Sendable, Equatable {
   public var code: Code
   /// etcd's text if it is one of etcd's errors (api/v3rpc/rpctypes/error.go). Clients compare it.
   public var message: String
-  /// A clearer message for a terminal, if ``message`` has to stay as it is because scripts may match it.
-  public var plainMessage: String?
   public var cause: String?
   public var remedy: String?
   /// The commands that carry out the remedy.
@@ -65,12 +63,11 @@ public struct EtcdError: Error, Sendable, Equatable {
   package var isLoginTimeout = false
 
   public init(
-    _ code: Code, _ message: String, plainly plainMessage: String? = nil, cause: String? = nil, remedy: String? = nil,
+    _ code: Code, _ message: String, cause: String? = nil, remedy: String? = nil,
     run commands: [SuggestedCommand] = []
   ) {
     self.code = code
     self.message = message
-    self.plainMessage = plainMessage
     self.cause = cause
     self.remedy = remedy
     self.commands = commands

@@ -20,9 +20,7 @@ public struct StorageFailure: Sendable, Equatable {
 
   /// The error and its cause, on one line.
   public var text: String {
-    let message = error.plainMessage ?? error.message
-    guard let cause = error.cause else { return message }
-    return "\(message): \(cause)"
+    error.cause.map { "\(error.message): \($0)" } ?? error.message
   }
 }
 

@@ -24,7 +24,7 @@ struct Aftermath: Equatable {
       try await captured.run(lines)
     } catch {
       let error = ShellError(any: error)
-      captured.session.console.writeErrorLine("Error: \(error.text(forPerson: false))")
+      captured.session.console.writeErrorLine("Error: \(error.text())")
     }
     captured.session.console.flush()
     (output, errors) = (captured.sink.output, captured.sink.errors)

@@ -48,7 +48,7 @@ final class AnsweredPrompt: Sendable {
         try await captured.session.run(statement)
       } catch is ExitAfterReport {
       } catch {
-        failures += "Error: \(ShellError(any: error).text(forPerson: true))\n"
+        failures += "Error: \(ShellError(any: error).inOwnWords.text())\n"
       }
     }
     let questions = person.questions.withLock { exchange(&$0, with: []) }.map { $0 + "\n" }.joined()

@@ -17,7 +17,7 @@ import Testing
     do {
       return try await captured.run(line).output
     } catch let error as ShellError {
-      return "\(error.column.map { "\($0): " } ?? "")\(error.text(forPerson: false))"
+      return "\(error.column.map { "\($0): " } ?? "")\(error.text())"
     }
   }
 

@@ -59,7 +59,7 @@ import Testing
         try await captured.session.run(lines: line, rule: captured.session.systemLineRule)
       } catch {
         let error = ShellError(any: error)
-        captured.session.console.writeErrorLine("[\(error.status)] Error: \(error.text(forPerson: false))")
+        captured.session.console.writeErrorLine("[\(error.status)] Error: \(error.text())")
       }
       captured.session.console.flush()
       let actual = captured.sink.output.dropFirst(output.count) + captured.sink.errors.dropFirst(errors.count)

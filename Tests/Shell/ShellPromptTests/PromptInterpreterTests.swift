@@ -21,7 +21,7 @@ struct PromptInterpreterTests {
     } catch let correction as PromptInterpreter.Correction {
       ending = "corrected: \(correction.text) (\(correction.reason))"
     } catch let error as ShellError {
-      ending = error.text(forPerson: true)
+      ending = error.inOwnWords.text()
     }
     return prompt.captured.sink.output.dropFirst(start) + ending
   }

@@ -77,7 +77,7 @@ struct ConsoleTerminalTests {
   @Test("The time that a failed command took stands below its error")
   func timing() async throws {
     let error = await #expect(throws: ShellError.self) { _ = try await run(":set timing on\nget nothing") }
-    #expect(error?.text(forPerson: true).wholeMatch(of: /key nothing not found\ntook \d+.*s/) != nil)
+    #expect(error?.inOwnWords.text().wholeMatch(of: /key nothing not found\ntook \d+.*s/) != nil)
     let timed = await #expect(throws: ShellError.self) { _ = try await run("time get nothing") }
     #expect(timed?.footnote?.hasPrefix("took ") == true)
   }

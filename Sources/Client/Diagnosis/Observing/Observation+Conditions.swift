@@ -99,20 +99,11 @@ extension Observation {
   /// Describes the member's condition as a phrase to follow its name, such as `is up, but has no leader`.
   package func state(of member: Member) -> String {
     switch condition(of: member) {
-    case .foreign: "cannot be reached, because a member of another cluster is using its address"
-    case .leaderless: "is up, but has no leader"
-    default: stateForScripts(of: member)
-    }
-  }
-
-  /// The wording of ``state(of:)`` for the steps of a dry run, which scripts may match.
-  package func stateForScripts(of member: Member) -> String {
-    switch condition(of: member) {
     case .down, .unknown: "does not answer"
     case .unstarted: "has not been started"
-    case .foreign: "does not answer: another cluster has its address"
+    case .foreign: "cannot be reached, because a member of another cluster is using its address"
     case .unreachable: "is up, but not reachable from here"
-    case .leaderless: "is up, but knows no leader"
+    case .leaderless: "is up, but has no leader"
     case .stalled: "is up, but can't serve reads"
     case .refusing: "is up"
     case .serving where alarms?.isEmpty == false: "is up, but the cluster has an active alarm"

@@ -34,7 +34,7 @@ package struct Replacement: Sendable {
     if let new, !new.name.isEmpty, new.name != name { throw Self.urlInUse(by: new) }
     if let existing = observation.members.first(where: { $0.name == name }), new == nil {
       throw Self.refusal(
-        "there is a member \(name) already", plainly: "a member named \(name) already exists",
+        "a member named \(name) already exists",
         remedy: "choose another name, or move the existing member to the new URL with the following command",
         run: ["member replace \(observation.commandArgument(for: existing)) \(Self.text(urls))"])
     }
@@ -134,8 +134,7 @@ package struct Replacement: Sendable {
     // Repeating the command that moved a member must not destroy that member.
     if isURLGiven, isIntact, condition == .serving {
       throw Self.refusal(
-        "\(member.title) is at \(Self.text(urls)) already, and works",
-        plainly: "nothing to replace: \(member.title) is healthy and already has the peer URL \(Self.text(urls))",
+        "nothing to replace: \(member.title) is healthy and already has the peer URL \(Self.text(urls))",
         remedy: "to discard the member's data and replace it anyway, omit the URL",
         run: ["member replace \(observation.commandArgument(for: member))"])
     }
@@ -232,8 +231,7 @@ package struct Replacement: Sendable {
   private static func checkQuorum(_ observation: Observation) throws(EtcdError) {
     guard observation.serving.isEmpty else { return }
     throw refusal(
-      "the members can't be changed without a quorum",
-      plainly: "cannot change the membership, because the cluster has no quorum",
+      "cannot change the membership, because the cluster has no quorum",
       cause: observation.unavailableVotersText())
   }
 
@@ -243,10 +241,10 @@ package struct Replacement: Sendable {
   }
 
   private static func refusal(
-    _ message: String, plainly plainMessage: String? = nil, cause: String? = nil,
+    _ message: String, cause: String? = nil,
     remedy: String = "see `status` for details", run commands: [SuggestedCommand] = []
   ) -> EtcdError {
-    EtcdError(.failedPrecondition, message, plainly: plainMessage, cause: cause, remedy: remedy, run: commands)
+    EtcdError(.failedPrecondition, message, cause: cause, remedy: remedy, run: commands)
   }
 
   private static func text(_ urls: [String]) -> String { urls.joined(separator: ",") }

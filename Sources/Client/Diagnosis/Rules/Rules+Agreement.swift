@@ -33,8 +33,7 @@ extension Rules {
     guard let minority = mismatch.minority else {
       return [
         Finding(
-          .dataDiffers, .unhealthy, "the members' data differ, and no majority agrees: \(evidence)",
-          plainly: "the members have different data, and no copy is shared by a majority: \(evidence)",
+          .dataDiffers, .unhealthy, "the members have different data, and no copy is shared by a majority: \(evidence)",
           remedy: """
             save a snapshot of each member, and restore the cluster from the snapshot that has the correct data; see \
             `help incidents`
@@ -45,8 +44,8 @@ extension Rules {
     let leaderFirst = minority.filter { $0.isLeader == true } + minority.filter { $0.isLeader != true }
     return leaderFirst.enumerated().map { index, probe in
       var finding = Finding(
-        .dataDiffers, .unhealthy, of: probe, "\(probe.name) has other data than the majority: \(evidence)",
-        plainly: "the data on \(probe.name) differs from that on the majority of members: \(evidence)",
+        .dataDiffers, .unhealthy, of: probe,
+        "the data on \(probe.name) differs from that on the majority of members: \(evidence)",
         remedy: """
           replace \(probe.name), but keep a copy of its data directory, which may contain writes that the other \
           members are missing

@@ -18,8 +18,7 @@ extension Rules {
     let problem = "\(certificate.title) is valid only from \(certificate.notBefore.formatted(.iso8601))"
     return Finding(
       .certificateUnfit, severity(ofInvalid: certificate, observation), of: certificate.member,
-      "\(problem); until then, \(certificate.use.scriptImpact)",
-      plainly: "\(problem); until then, \(certificate.use.impact)",
+      "\(problem); until then, \(certificate.use.impact)",
       remedy: """
         check the clocks of this machine and of the machine that issued the certificate. Then wait until the \
         certificate is valid, or \(certificate.renewal)
@@ -30,8 +29,7 @@ extension Rules {
     let verbPhrase = "expired on \(certificate.expiryDate), so \(certificate.impact)"
     var finding = Finding(
       .certificateExpired, severity(ofInvalid: certificate, observation), of: certificate.member,
-      "\(certificate.scriptTitle) expired on \(certificate.expiryDate), so \(certificate.use.scriptImpact)",
-      plainly: "\(certificate.title) \(verbPhrase)", .init(secondsLeft / secondsPerDay, limit: 0, "days"),
+      "\(certificate.title) \(verbPhrase)", .init(secondsLeft / secondsPerDay, limit: 0, "days"),
       remedy: certificate.expiryRemedy(observation))
     finding.groupText = certificate.groupText(verbPhrase)
     return finding
@@ -65,16 +63,6 @@ extension Certificate.Use {
     case .authority: "certificates signed by this CA are not trusted"
     }
   }
-
-  /// The wording of ``impact`` for ``Finding/message``, which scripts may match.
-  var scriptImpact: String {
-    switch self {
-    case .server: "clients can't connect"
-    case .peer: "a link between members that breaks stays broken"
-    case .client: "it can't connect"
-    case .authority: "nothing that it has signed is trusted"
-    }
-  }
 }
 
 extension Certificate {
@@ -99,12 +87,6 @@ extension Certificate {
     case (let member?, true): return titleBeforeMembers + member
     case (let member?, false): return "the \(use) certificate '\(subject)' of \(member)"
     }
-  }
-
-  /// The wording of ``title`` for ``Finding/message``, which scripts may match.
-  fileprivate var scriptTitle: String {
-    if file != nil { return "this client's certificate '\(subject)'" }
-    return use == .authority ? "the authority '\(subject)'" : title
   }
 
   private var titleBeforeMembers: String {

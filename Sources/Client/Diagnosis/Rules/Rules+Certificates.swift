@@ -11,8 +11,7 @@ extension Rules {
       let flags = port.use == .peer ? "--peer-cert-file and --peer-key-file" : "--cert-file and --key-file"
       return Finding(
         .certificateUnfit, severity, of: port.member,
-        "\(port.member) ends every TLS handshake at its \(port.use) port, so \(port.use.scriptImpact)",
-        plainly: "\(port.member) aborts every TLS handshake on its \(port.use) port, so \(port.use.impact)",
+        "\(port.member) aborts every TLS handshake on its \(port.use) port, so \(port.use.impact)",
         remedy: """
           check the member's log. Make sure that its \(flags) files are readable, and that the key matches the \
           certificate
@@ -24,9 +23,9 @@ extension Rules {
     // A cluster of one member never uses its peer certificate.
     guard observation.members.count > 1 else { return [] }
     return observation.certificates.compactMap { certificate in
-      func finding(_ severity: Finding.Severity, _ message: String, plainly text: String) -> Finding {
+      func finding(_ severity: Finding.Severity, _ text: String) -> Finding {
         Finding(
-          .certificateUnfit, severity, of: certificate.member, message, plainly: text,
+          .certificateUnfit, severity, of: certificate.member, text,
           remedy: """
             reissue the certificate with a SAN for the host in the member's peer URL, and with the extended key usages \
             serverAuth and clientAuth
@@ -36,22 +35,19 @@ extension Rules {
       let use = certificate.use
       if let host = certificate.missingHost {
         return finding(
-          .degraded, "\(title) lacks the name \(host), so \(use.scriptImpact)",
-          plainly: "\(title) has no SAN for \(host), so \(use.impact)")
+          .degraded, "\(title) has no SAN for \(host), so \(use.impact)")
       }
       if certificate.missingUsage == .serverAuth {
         return finding(
-          .degraded, "\(title) lacks the usage serverAuth, so \(use.scriptImpact)",
-          plainly: "\(title) lacks the serverAuth key usage, so \(use.impact)")
+          .degraded, "\(title) lacks the serverAuth key usage, so \(use.impact)")
       }
       guard certificate.missingUsage == .clientAuth else { return nil }
       return finding(
         severity(ofMissingClientAuth: certificate, observation),
-        "\(title) lacks the usage clientAuth; unless it has another in --peer-client-cert-file, \(use.scriptImpact)",
-        plainly: """
-          \(title) lacks the clientAuth key usage; unless --peer-client-cert-file provides a separate certificate, \
-          \(use.impact)
-          """)
+        """
+        \(title) lacks the clientAuth key usage; unless --peer-client-cert-file provides a separate certificate, \
+        \(use.impact)
+        """)
     }
   }
 
@@ -98,10 +94,8 @@ extension Rules {
   private static func differingCA(of certificate: Certificate, usual: String, _ observation: Observation) -> Finding {
     let name = certificate.memberName
     var issuer = "'\(certificate.issuer)'"
-    var scriptIssuer = issuer
     if certificate.issuer == usual {
       issuer = "a different CA that is also named '\(usual)'"
-      scriptIssuer = "another authority of the name '\(usual)'"
     }
     let difference =
       "most peer certificates were issued by '\(usual)', but the certificate of \(name) was issued by \(issuer)"
@@ -115,11 +109,7 @@ extension Rules {
     }
     return Finding(
       .otherAuthority, .degraded, of: name,
-      """
-      the peer certificate of \(name) is from \(scriptIssuer), while most are from '\(usual)', and it lacks a \
-      connection to its peers
-      """,
-      plainly: "\(name) is not connected to all of its peers: \(difference)",
+      "\(name) is not connected to all of its peers: \(difference)",
       remedy: remedy)
   }
 }

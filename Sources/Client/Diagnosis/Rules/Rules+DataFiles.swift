@@ -33,8 +33,7 @@ extension Rules {
       else { return nil }
       return Finding(
         .dataDeleted, .degraded, of: probe,
-        "\(probe.name) is using files that were moved out of \(directory), and will lose its data when it restarts",
-        plainly: "the files that \(probe.name) uses are not in \(directory), so it will lose its data when it restarts",
+        "the files that \(probe.name) uses are not in \(directory), so it will lose its data when it restarts",
         remedy: "first save the keys with `export '' keys.ndjson`. Then check the member's --data-dir and its volume")
     }
   }

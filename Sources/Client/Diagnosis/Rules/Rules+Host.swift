@@ -155,8 +155,7 @@ extension Rules {
     let text = "\(name) is configured on this node, but is not a member of the cluster that answers"
     return [
       Finding(
-        .staleEndpoint, .degraded, of: name, "\(name) is configured on this node, but is not a member of the cluster",
-        plainly: text, remedy: observation.remedyForRemovedMember)
+        .staleEndpoint, .degraded, of: name, text, remedy: observation.remedyForRemovedMember)
     ]
   }
 }

@@ -19,8 +19,7 @@ extension Rules {
       findings.append(
         Finding(
           .linkDown, .degraded, of: member,
-          "\(member.title) and \(list(names)) can't connect to each other, at least in one direction",
-          plainly: "\(member.title) is disconnected from \(proseList(names)) in one or both directions",
+          "\(member.title) is disconnected from \(proseList(names)) in one or both directions",
           remedy: "check firewalls and peer certificates, and make sure that the members can reach \(proseList(urls))"))
     }
     return findings
@@ -68,11 +67,10 @@ extension Rules {
       }
       return Finding(
         .peerPortClosed, .degraded, of: port.member,
-        "\(port.member) runs, but nothing listens at its peer URL \(port.url), so its peers can't connect to it anew",
-        plainly: """
-          \(port.member) is running but is not listening on its peer URL \(port.url), so other members can't open new \
-          connections to it
-          """,
+        """
+        \(port.member) is running but is not listening on its peer URL \(port.url), so other members can't open new \
+        connections to it
+        """,
         remedy: "correct the peer URL with `member update`, or restart the member with a matching --listen-peer-urls")
     }
   }

@@ -26,8 +26,7 @@ extension Rules {
     guard observation.isBehindProxy else { return [] }
     return [
       Finding(
-        .behindProxy, .unknown, "a proxy hides the members, so they can't be checked",
-        plainly: "the endpoint is a proxy, so etch cannot check individual members",
+        .behindProxy, .unknown, "the endpoint is a proxy, so etch cannot check individual members",
         remedy: "bypass the proxy by passing a member's own client URL with --endpoints")
     ]
   }
@@ -67,7 +66,7 @@ extension Rules {
     let text =
       reason.hasPrefix("\(probe.name) is ") ? reason : "\(probe.nameAndEndpoint) is not responding: \(briefReason)"
     return Finding(
-      code, severity, of: probe, "\(probe.nameAndEndpoint) does not answer: \(reason)", plainly: text, remedy: remedy,
+      code, severity, of: probe, text, remedy: remedy,
       run: commands)
   }
 
@@ -91,8 +90,8 @@ extension Rules {
       remedy = "this address may belong to the new member that has not started yet; check again after it starts"
     }
     return Finding(
-      .staleEndpoint, severity, of: probe, "\(probe.endpoint) does not answer, and is no member's address",
-      plainly: "\(probe.endpoint) is not responding, and no member advertises this address", remedy: remedy)
+      .staleEndpoint, severity, of: probe, "\(probe.endpoint) is not responding, and no member advertises this address",
+      remedy: remedy)
   }
 
   private static func down(_ probe: Probe, _ observation: Observation) -> Finding {
@@ -209,10 +208,7 @@ extension Rules {
     let others = proseList(observation.serving.map(\.name))
     return Finding(
       .memberCutOff, .degraded, of: probe,
-      """
-      \(probe.name) is cut off from the leader: it reports no leader, although the cluster is working through \(others)
-      """,
-      plainly: "\(probe.name) is cut off from the leader: it reports no leader, but requests to \(others) succeed",
+      "\(probe.name) is cut off from the leader: it reports no leader, but requests to \(others) succeed",
       remedy: "check the peer certificates, and the network between \(list(probe.peerURLs)) and the other members",
       run: observation.labHealCommands)
   }

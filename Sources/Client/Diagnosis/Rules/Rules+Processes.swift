@@ -48,8 +48,7 @@ extension Rules {
       guard metrics.sum(.snapshotsInFlight, of: member.id) > 0 else { return nil }
       let transfer = "\(member.title) is receiving a snapshot from \(leader.name)"
       return Finding(
-        .receivingSnapshot, .degraded, of: member, "\(transfer), and serves no clients until it has it",
-        plainly: "\(transfer), and cannot serve clients until the transfer completes",
+        .receivingSnapshot, .degraded, of: member, "\(transfer), and cannot serve clients until the transfer completes",
         remedy: "wait for the snapshot transfer to complete; it starts over if either member is restarted")
     }
   }
@@ -88,8 +87,7 @@ extension Rules {
       let severity: Finding.Severity = open >= limit * Limits.openFilesCritical ? .degraded : .warning
       let usage = "\(probe.name) uses \(whole(open)) of its \(whole(limit)) file descriptors"
       return Finding(
-        .descriptors, severity, of: probe, "\(usage); without any, it takes no connections, and may end",
-        plainly: "\(usage); if it runs out, it will stop accepting connections and may crash",
+        .descriptors, severity, of: probe, "\(usage); if it runs out, it will stop accepting connections and may crash",
         .percent(fromFraction: open / limit, limit: Limits.openFilesWarning),
         remedy: """
           look for a client that leaks connections (run `ss -tn` on the member's host), or raise the member's open \
@@ -133,8 +131,7 @@ extension Rules {
       // The statuses aren't taken at the same instant. A fast linearizable read proves that the member is keeping up.
       if let read = probe.successfulRead, read.latency < .seconds(1) { return nil }
       return Finding(
-        .memberBehind, .degraded, of: probe, "\(probe.name) is \(lag) entries behind",
-        plainly: "\(probe.name) is \(lag) Raft entries behind",
+        .memberBehind, .degraded, of: probe, "\(probe.name) is \(lag) Raft entries behind",
         .init(Double(lag), limit: Double(Limits.lag), "entries"),
         remedy: "if the member does not catch up soon, check its log for the cause")
     }

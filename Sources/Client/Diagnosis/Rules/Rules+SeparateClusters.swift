@@ -65,8 +65,8 @@ extension Rules {
     }
     return [
       Finding(
-        .twoLeaders, .unhealthy, "\(list(names)) each lead and serve reads: the cluster has split",
-        plainly: "the cluster has split: \(proseList(names)) are each acting as the leader and serving reads",
+        .twoLeaders, .unhealthy,
+        "the cluster has split: \(proseList(names)) are each acting as the leader and serving reads",
         remedy: remedyForSplit)
     ]
   }

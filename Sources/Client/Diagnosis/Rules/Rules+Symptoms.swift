@@ -25,8 +25,7 @@ extension Rules {
     let route = areAllVotersBlocked ? "" : " through \(proseList(blocked.map(\.name)))"
     let doReadsWork = blocked.allSatisfy { $0.successfulRead?.revision != nil && $0.isWriteUnanswered }
     var finding = Finding(
-      .noLeader, .unhealthy, text + route,
-      plainly: doReadsWork ? "reads work, but no write completes in time\(route)" : nil,
+      .noLeader, .unhealthy, (doReadsWork ? "reads work, but no write completes in time" : text) + route,
       run: observation.labHealCommands)
     // At a prompt, the health is merely unknown if the voters that could not be checked may form a quorum.
     if observation.isAtPrompt, mayOthersHaveQuorum { finding.severity = .unknown }

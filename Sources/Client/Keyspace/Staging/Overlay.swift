@@ -198,8 +198,7 @@ struct Overlay: Sendable {
       }
     case .requestTxn, nil:
       throw EtcdError(
-        .unimplemented, "nested transactions cannot be held back",
-        plainly: "nested transactions are not supported in an atomic script or a dry run")
+        .unimplemented, "nested transactions are not supported in an atomic script or a dry run")
     }
     return result
   }

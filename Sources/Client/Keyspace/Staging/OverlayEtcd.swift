@@ -78,8 +78,7 @@ package final class OverlayEtcd: EtcdWrapper {
     }
     if isWritten {
       throw EtcdError(
-        .failedPrecondition, "there is no history of writes that are held back",
-        plainly: "cannot show the history: the script's writes to these keys have not been applied yet",
+        .failedPrecondition, "cannot show the history: the script's writes to these keys have not been applied yet",
         remedy: "read the history before the script writes these keys")
     }
     let stream = try await base.watch(request)

@@ -26,7 +26,7 @@ package struct Fence: Sendable {
 /// are preceded by a separate check.
 package struct FencedEtcd: EtcdWrapper {
   package static let refusal = EtcdError(
-    .failedPrecondition, "a lock has been lost", plainly: "this session lost a lock that it was holding")
+    .failedPrecondition, "this session lost a lock that it was holding")
 
   package let base: any Etcd
   private let fences: [Fence]

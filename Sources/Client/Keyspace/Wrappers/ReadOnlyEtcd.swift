@@ -20,8 +20,7 @@ package struct ReadOnlyEtcd: EtcdWrapper {
 
   private func refusal(of method: EtcdMethod) -> EtcdError {
     EtcdError(
-      .failedPrecondition, "\(method.name) was not sent, because this command may only read",
-      plainly: "the \(method.name) request was not sent, because this command is only allowed to read")
+      .failedPrecondition, "the \(method.name) request was not sent, because this command is only allowed to read")
   }
 }
 

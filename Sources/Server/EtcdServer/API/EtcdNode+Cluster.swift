@@ -151,8 +151,8 @@ extension EtcdNode {
   }
 
   private static let standaloneNodeError = EtcdError(
-    .unimplemented, "etcdserver: this node takes no further members",
-    plainly: "members cannot be added to a standalone embedded node", cause: "the node doesn't listen on a peer URL",
+    .unimplemented, "members cannot be added to a standalone embedded node",
+    cause: "the node doesn't listen on a peer URL",
     remedy: "exit, and start an embedded cluster instead",
     run: [.system("etch --nodes 1")])
 

@@ -44,19 +44,11 @@ extension EtcdNode {
     if case .folder(let folder) = configuration.durability {
       let metrics = NodeMetrics()
       let identity = try configuration.identity
-      let storage: FolderStorage
-      let recovered: RecoveredState
-      do throws(EtcdError) {
-        (storage, recovered) = try FolderStorage.open(
-          folder, walFolder: configuration.walFolder, on: environment.disk, runtime: environment.runtime,
-          identity: identity, dropsV2Keys: configuration.dropsV2Keys,
-          checkpointEntryCount: configuration.snapshotCount, retention: configuration.retention,
-          logger: configuration.logger, metrics: metrics)
-      } catch {
-        var failure = error
-        failure.plainMessage = error.plainMessage ?? "cannot open the data directory \(folder)"
-        throw failure
-      }
+      let (storage, recovered) = try FolderStorage.open(
+        folder, walFolder: configuration.walFolder, on: environment.disk, runtime: environment.runtime,
+        identity: identity, dropsV2Keys: configuration.dropsV2Keys,
+        checkpointEntryCount: configuration.snapshotCount, retention: configuration.retention,
+        logger: configuration.logger, metrics: metrics)
       var environment = environment
       environment.disk = storage.disk
       return try recover(configuration, on: storage, recovered, in: environment, metrics: metrics)
@@ -80,8 +72,7 @@ extension EtcdNode {
     let members = stateMachine.membership.members
     guard links == nil, members.map(\.id) != [memberID] else { return }
     throw EtcdError(
-      .failedPrecondition, "etcdserver: the folder belongs to a cluster of several members",
-      plainly: "the data directory belongs to a cluster of several members",
+      .failedPrecondition, "the data directory belongs to a cluster of several members",
       cause: "the cluster's members are \(members.map { StoredMember.key(of: $0.id) }.joined(separator: ", "))",
       remedy: """
         connect to the cluster with --endpoints, or start this member with `etch serve` and its usual flags. To \

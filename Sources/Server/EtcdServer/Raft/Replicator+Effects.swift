@@ -281,7 +281,7 @@ extension Replica.Effect {
 extension EtcdError {
   fileprivate static func logLost(last: UInt64, acknowledged index: UInt64) -> EtcdError {
     EtcdError(
-      .dataLoss, "the member has lost a part of its log", plainly: "entries are missing from this member's Raft log",
+      .dataLoss, "entries are missing from this member's Raft log",
       cause: "the member had acknowledged entries up to \(index), but its log ends at \(last)",
       remedy: SharedAdvice.replaceMember)
   }

@@ -4,8 +4,8 @@ import EtcdAPI
 import WAL
 
 extension EtcdError {
-  /// Wraps a disk error. `message` names the operation that failed; `plainMessage` is clearer wording for a terminal.
-  public init(_ message: String, plainly plainMessage: String? = nil, _ error: DiskError) {
+  /// Wraps a disk error. `message` names the operation that failed.
+  public init(_ message: String, _ error: DiskError) {
     let code: Code =
       switch error.reason {
       case .full, .tooManyFiles, .tooLarge: .resourceExhausted
@@ -13,16 +13,15 @@ extension EtcdError {
       case .locked: .failedPrecondition
       case .missing, .notAFileName, .mountPoint, .deviceFailed, .other: .unavailable
       }
-    self.init(code, message, plainly: plainMessage, cause: "\(error)", remedy: error.remedy)
+    self.init(code, message, cause: "\(error)", remedy: error.remedy)
   }
 
-  package init(_ message: String, plainly plainMessage: String? = nil, _ error: LogError) {
+  package init(_ message: String, _ error: LogError) {
     switch error {
     case .disk(let error): self.init(message, error)
     case .damaged, .missingSegment:
       self.init(.dataLoss, message, cause: "\(error)", remedy: SharedAdvice.damagedDataDirectory)
     }
-    self.plainMessage = plainMessage
   }
 
   package init(_ message: String, _ error: BoltError) {

@@ -93,9 +93,7 @@ extension FolderStorage {
     }
     let v2Store = try mapDiskError(message) { () throws(DiskError) in try clusterLog.readV2Store(in: folder, on: disk) }
     if !dropsV2Keys, !V2Content(v2Store, clusterLog).isEmpty {
-      var refusal = EtcdError.v2Keys(in: "the data folder \(folder)")
-      refusal.plainMessage = EtcdError.v2Keys(in: "the data directory \(folder)").message
-      throw refusal
+      throw EtcdError.v2Keys(in: "the data directory \(folder)")
     }
     var needsFixForEtcd = clusterLog.misleadsEtcd  // If true, a new checkpoint is written at the start.
     if let backendMembers = checkpoint?.state.membership {
@@ -140,7 +138,7 @@ extension FolderStorage {
     try holdsLog(walFolder ?? "\(folder)/member/wal", openFailureMessage(folder), on: disk)
   }
 
-  static func openFailureMessage(_ folder: String) -> String { "cannot open the data folder \(folder)" }
+  static func openFailureMessage(_ folder: String) -> String { "cannot open the data directory \(folder)" }
 
   /// Prevents a second etch process from opening the directory. etcd is kept out by the lock on the WAL files.
   static func lock(_ folder: String, on disk: any Disk) throws(DiskError) -> any DiskFile {

@@ -176,18 +176,17 @@ public final class FolderStorage: Storage, @unchecked Sendable {
         written: { metrics.logWrite.observe(runtime.now - begun) })
     } catch {
       throw recordFailure(
-        "the node cannot write to its log and takes no more writes",
-        plainly: "the node cannot write to its WAL, so it no longer accepts writes", error)
+        "the node cannot write to its WAL, so it no longer accepts writes", error)
     }
   }
 
   /// Converts a log error. If the disk is full, also sets ``isFull`` and adds advice on how to get at the keys.
-  private func recordFailure(_ message: String, plainly plainMessage: String? = nil, _ error: LogError) -> EtcdError {
-    var failure = EtcdError(message, plainly: plainMessage, error)
+  private func recordFailure(_ message: String, _ error: LogError) -> EtcdError {
+    var failure = EtcdError(message, error)
     guard case .disk(let cause) = error, cause.reason == .full, let remedy = cause.remedy else { return failure }
     isFull = true
     if case .recovered = log {
-      failure.plainMessage = "the node cannot accept writes"
+      failure.message = "the node cannot accept writes"
       // Put the advice in the cause, because clients don't receive the remedy. Omit the file's name, because a
       // `.broken` copy would suggest damage.
       failure.cause = "the disk with the WAL is full, and space must be freed: \(cause.systemText)"

@@ -71,8 +71,7 @@ struct BackendFile {
       if transactions == before { return try result.get() }
     }
     throw EtcdError(
-      .failedPrecondition, "a running etcd keeps changing \(file.path)",
-      plainly: "cannot read \(file.path), because a running etcd server is writing to it",
+      .failedPrecondition, "cannot read \(file.path), because a running etcd server is writing to it",
       remedy: "connect to the running server with --endpoints, or take a snapshot with `snapshot save`")
   }
 

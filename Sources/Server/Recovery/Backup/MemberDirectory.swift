@@ -55,7 +55,7 @@ struct MemberDirectory {
     let isWALDirectory = names.contains { $0.hasSuffix(".wal") } && (try? disk.exists("\(parent)/wal")) == true
     let suggestions = isSnapshotDirectory || isWALDirectory ? [parent] : nestedDirectories
     throw EtcdError(
-      .invalidArgument, "\(path) is not the data folder of a member", plainly: "\(path) is not an etcd data directory",
+      .invalidArgument, "\(path) is not an etcd data directory",
       cause: "the directory contains neither member/snap/db nor member/wal",
       remedy: suggestions.isEmpty ? remedy : "try \(listed(suggestions))")
   }

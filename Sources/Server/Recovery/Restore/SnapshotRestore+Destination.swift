@@ -50,9 +50,8 @@ extension SnapshotRestore {
 
   func notEmptyError(cause: String, remedy: String, run commands: [SuggestedCommand] = []) -> EtcdError {
     EtcdError(
-      .failedPrecondition, "data-dir \"\(folder)\" not empty or could not be read",
-      plainly: "cannot restore into \(folder)"
-    ).explained(cause: cause, remedy: remedy, run: commands)
+      .failedPrecondition, "data-dir \"\(folder)\" not empty or could not be read", cause: cause, remedy: remedy,
+      run: commands)
   }
 
   private func lockedFile(on disk: any Disk) -> String? {

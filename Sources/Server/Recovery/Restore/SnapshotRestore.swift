@@ -154,8 +154,7 @@ extension SnapshotRestore {
     let reserveForLaterWrites: Int64 = 1 << 48
     if isTooHigh || main > .max - reserveForLaterWrites {
       throw EtcdError(
-        .invalidArgument, "revision \(latest) cannot be raised by \(revisionBump)",
-        plainly: "revision \(latest) cannot be increased by \(revisionBump)")
+        .invalidArgument, "revision \(latest) cannot be increased by \(revisionBump)")
     }
     let bumpedRevision = Revision(main: main, sub: 0)
     var key: [UInt8] = []

@@ -21,7 +21,7 @@ extension Command {
     let word = invocation.words[0]
     if session.node.isEmbedded {
       throw ShellError(
-        "the embedded node needs no login", plainly: "`login` is not needed on an embedded node",
+        "`login` is not needed on an embedded node",
         remedy: "to log in to a remote cluster, run `connect ENDPOINTS` first",
         status: ExitStatus.unsupported)
     }

@@ -62,7 +62,7 @@ extension Diagnosis {
     if count == 0 {
       // No member is at fault, so explain the verdict with the first finding.
       return ShellError(
-        findings.first?.message ?? verdict.sentence, plainly: findings.first?.text,
+        findings.first?.text ?? verdict.sentence,
         remedy: "use `status` to see the details", status: ExitStatus.unhealthy)
     }
     let verb = count == 1 ? "is" : "are"

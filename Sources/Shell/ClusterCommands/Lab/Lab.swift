@@ -148,8 +148,7 @@ extension Command {
     let word = invocation.words[2]
     guard let share = Percent.share(word.text) else {
       throw ShellError(
-        "bad percent \"\(word.shown)\": expected a share such as 30%",
-        plainly: "invalid percentage \"\(word.shown)\": expected a value such as 30%", at: word)
+        "invalid percentage \"\(word.shown)\": expected a value such as 30%", at: word)
     }
     try await control.perform(
       .drop(share, from: from, to: to), ["from": .text(from), "to": .text(to)], at: invocation.words[0])
@@ -218,7 +217,7 @@ private struct LabControl {
     get throws(ShellError) {
       guard let lab = invocation.session.node.lab else {
         throw ShellError(
-          "there is no embedded cluster any more", plainly: "this session is no longer connected to an embedded cluster"
+          "this session is no longer connected to an embedded cluster"
         )
       }
       return lab
@@ -231,7 +230,7 @@ private struct LabControl {
       try await lab.perform(action)
     } catch {
       var failure = ShellError(
-        error.message, plainly: error.plainMessage, cause: error.cause, remedy: error.remedy, run: error.commands,
+        error.message, cause: error.cause, remedy: error.remedy, run: error.commands,
         at: word)
       // For an unknown node, the default remedy is `member add`. Replace it if the name looks like a mistake.
       let names = lab.members.map(\.name).filter { !$0.isEmpty }
@@ -246,7 +245,7 @@ private struct LabControl {
       }
       throw failure
     }
-    invocation.report(invocation.sentence(action.text, plainly: action.plainText), fields)
+    invocation.report(action.text, fields)
   }
 
   /// True if the only argument is the keyword `all`. The word is a node name instead if a member has that name, or if
@@ -313,8 +312,7 @@ private struct LabControl {
     if names.contains(name) { return name }
     if name == "leader" { return try await leader(at: word) }
     throw ShellError(
-      "no node \"\(Quoting.shown(Array(name.utf8)))\"",
-      plainly: "there is no node named \"\(Quoting.shown(Array(name.utf8)))\"",
+      "there is no node named \"\(Quoting.shown(Array(name.utf8)))\"",
       remedy: "the nodes are \(names.joined(separator: ", "))", at: word)
   }
 
@@ -336,7 +334,7 @@ private struct LabControl {
     let to = try await node(words[1])
     if from == to {
       throw ShellError(
-        "\(from) sends no messages to itself", plainly: "\(from) is both the source and the destination",
+        "\(from) is both the source and the destination",
         remedy: "specify two different nodes", at: words[1])
     }
     return (from, to)
@@ -380,7 +378,7 @@ private struct LabControl {
         for name in part.split(whereSeparator: { $0 == "," || $0 == " " }) {
           let name = try await node(word, String(name))
           guard seen.insert(name).inserted else {
-            throw ShellError("\(name) is named twice", plainly: "\(name) is listed more than once", at: word)
+            throw ShellError("\(name) is listed more than once", at: word)
           }
           groups[groups.count - 1].append(name)
         }
@@ -388,7 +386,7 @@ private struct LabControl {
     }
     if groups.contains(where: \.isEmpty) {
       throw ShellError(
-        "a group without a node", plainly: "one of the groups in the partition is empty",
+        "one of the groups in the partition is empty",
         remedy: "list at least one node in each group, as in `lab partition a,b|c,d,e`", at: words[0])
     }
     return groups

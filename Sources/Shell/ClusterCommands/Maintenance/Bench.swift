@@ -176,7 +176,7 @@ private struct Benchmark: Sendable {
       let latencies = LatencyReport(figures)
       try invocation.show(latencies.records) { console.write(latencies.text(noun, clients: options.clients)) }
       if figures.latencies.isEmpty {
-        throw ShellError("no call was answered", plainly: "all benchmark requests failed")
+        throw ShellError("all benchmark requests failed")
       }
     }
   }

@@ -79,8 +79,7 @@ private func checkMembers(forDowngradeTo version: String, _ invocation: Invocati
     let name = member.name.isEmpty ? memberText(member.id) : member.name
     if refusal.is(.downgradeUnsupported) {
       var failure = ShellError(refusal)
-      failure.message = "\(name) runs etch"
-      failure.plainMessage = "cannot downgrade the cluster, because \(name) runs the etch server instead of etcd"
+      failure.message = "cannot downgrade the cluster, because \(name) runs the etch server instead of etcd"
       throw failure
     }
     // Warn if the member is unreachable, or is a learner and so can't validate. Leave other errors to the real request.

@@ -32,8 +32,7 @@ extension Command {
 
 /// Implements `fix nospace`: compacts, defragments and disarms the alarm, as planned by ``SpaceRepair``.
 private struct SpaceFix {
-  private static let disarming = PlanStep(
-    "disarm the alarm, to allow writes again", plainly: "disarm the NOSPACE alarm to allow writes again")
+  private static let disarming = "disarm the NOSPACE alarm to allow writes again"
 
   let invocation: Invocation
   private var etcd: any Etcd { invocation.etcd }
@@ -56,13 +55,13 @@ private struct SpaceFix {
     // Refuse to interrupt the quorum, unless the alarm already blocks writes or the cluster is too small to avoid it.
     if let objection, !cluster.isRaised(.nospace), !cluster.needsEveryVoter {
       var refusal = RollingOperation.refusal(to: "make room", because: objection, cluster)
-      refusal.plainMessage = "cannot safely free database space now"
+      refusal.message = "cannot safely free database space now"
       throw refusal
     }
     let interruptsQuorum = objection != nil
     let defragmentation = RollingDefragmentation(repair.defragmentation, acceptsPause: interruptsQuorum)
     var plan = RollingOperation.Plan(warnings: repair.warnings, fields: ["needed": .flag(true)])
-    plan.steps = [PlanStep("compact the history up to revision \(repair.revision)")] + defragmentation.steps(cluster)
+    plan.steps = ["compact the history up to revision \(repair.revision)"] + defragmentation.steps(cluster)
     if cluster.isRaised(.nospace) { plan.steps.append(Self.disarming) }
     if interruptsQuorum, cluster.members.count > 1 { plan.warnings.append(RollingDefragmentation.pauseWarning) }
     plan.membersToStop = repair.defragmentation.members
@@ -105,13 +104,12 @@ private struct SpaceFix {
       var cause = sizeChange
       if after.isRaised(.nospace) { cause += "; the alarm was not disarmed, because etcd would raise it again" }
       throw ShellError(
-        "the database of \(fullest.name) still takes \(percent)% of its quota",
-        plainly: "the database of \(fullest.name) still uses \(percent)% of its quota",
+        "the database of \(fullest.name) still uses \(percent)% of its quota",
         cause: cause, remedy: SpaceRepair.remedyIfStillFull(after))
     }
     try await disarm(through: operation.etcd)
     try await checkWritesWork(after, through: operation.etcd)
-    invocation.announce(invocation.sentence("the database had \(oldSize) and has \(newSize) now", plainly: sizeChange))
+    invocation.announce(sizeChange)
     if let advice = before.compactionAdvice, !invocation.session.node.isEmbedded {
       invocation.inform("note: \(advice)")
     }
@@ -135,9 +133,7 @@ private struct SpaceFix {
         "cannot tell whether a database is full", cause: finding?.text, remedy: finding?.remedy,
         run: finding?.commands ?? [])
     }
-    let result = invocation.sentence(
-      "there is no alarm NOSPACE: nothing to fix",
-      plainly: "the NOSPACE alarm is not active, so there is nothing to fix")
+    let result = "the NOSPACE alarm is not active, so there is nothing to fix"
     invocation.report(result, ["needed": .flag(false)])
     for sentence in diagnosis.omissions.sentences { console.writeErrorLine(sentence) }
   }
@@ -214,7 +210,7 @@ private struct SpaceFix {
       try await Task.sleep(for: .milliseconds(50))
     }
     throw ShellError(
-      "the alarm NOSPACE has returned", plainly: "the NOSPACE alarm was raised again",
+      "the NOSPACE alarm was raised again",
       remedy: "use `status` to find out which member's database is still full")
   }
 }

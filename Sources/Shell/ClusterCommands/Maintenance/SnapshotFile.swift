@@ -57,14 +57,12 @@ struct SnapshotFile {
     try Task.checkCancellation()
     guard size % SnapshotFile.sectorSize == digestSize else {
       throw ShellError(
-        "the snapshot ended after \(size) bytes, without its SHA-256",
-        plainly: "the snapshot download is incomplete: it ended after \(size) bytes, before the checksum",
+        "the snapshot download is incomplete: it ended after \(size) bytes, before the checksum",
         remedy: "try again")
     }
     guard tail.elementsEqual(digest.finalize()) else {
       throw ShellError(
-        "the snapshot does not match its SHA-256",
-        plainly: "the downloaded snapshot failed its SHA-256 checksum verification",
+        "the downloaded snapshot failed its SHA-256 checksum verification",
         remedy: "try again, or take the snapshot from another member")
     }
     return version
@@ -136,7 +134,7 @@ extension SnapshotFile {
     let size = try file.size()
     guard ForeignFile.isDatabase(head: try file.read(ForeignFile.headSize, at: 0)) else {
       throw ShellError(
-        "\(path) is not a snapshot of etcd", plainly: "\(path) is not an etcd snapshot",
+        "\(path) is not an etcd snapshot",
         remedy: "specify a file that was created by `snapshot save`")
     }
     // The hash is missing. Distinguish a truncated snapshot from an intact file that was copied from a data directory.
@@ -176,7 +174,7 @@ extension SnapshotFile {
       guard let databaseFile = try? disk.open(database, .read) else { throw error }
       databaseFile.close()
       throw ShellError(
-        "\(path) is a data folder, and not a snapshot", plainly: "\(path) is a data directory, not a snapshot file",
+        "\(path) is a data directory, not a snapshot file",
         remedy: "create a snapshot from it first, with `etch --from-snapshot DATA-DIR snapshot save NEW-FILE`")
     }
     if head.isEmpty { throw ShellError("\(path) is empty", remedy: "save a new snapshot") }
@@ -188,8 +186,7 @@ extension SnapshotFile {
     let digest = try SnapshotDigest(of: file)
     guard digest != .wrong else {
       throw ShellError(
-        "\(path) does not match its SHA-256: it is damaged or was cut short",
-        plainly: "\(path) is damaged or truncated: its SHA-256 checksum does not match",
+        "\(path) is damaged or truncated: its SHA-256 checksum does not match",
         remedy: "save a new snapshot under another name, or see `help recovery` to salvage keys from this file")
     }
     return digest == .right

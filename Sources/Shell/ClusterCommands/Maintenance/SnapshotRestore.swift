@@ -268,7 +268,7 @@ private func initialMembers(_ name: String, _ arguments: some Arguments) throws(
     return cluster.initialMembers
   } catch {
     throw ShellError(
-      error.message, plainly: error.plainMessage, remedy: error.remedy, run: error.commands,
+      error.message, remedy: error.remedy, run: error.commands,
       at: arguments.word(of: flagBeingChecked))
   }
 }

@@ -43,8 +43,7 @@ extension Command {
         ? "to save the keys as of that revision, first revert to it"
         : "run `at now` first, or use `export '' keys.ndjson` to save the keys as of the earlier revision"
       throw ShellError(
-        "a snapshot has the newest revision, and this session reads revision \(revision)",
-        plainly: "cannot save a snapshot while the session is viewing the earlier revision \(revision)", remedy: remedy,
+        "cannot save a snapshot while the session is viewing the earlier revision \(revision)", remedy: remedy,
         run: isInMemory ? ["at now", "revert --prefix '' --rev \(revision)"] : [], status: ExitStatus.unsupported)
     }
     var endpoints = invocation.etcd.endpoints

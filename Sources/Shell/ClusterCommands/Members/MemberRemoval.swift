@@ -33,8 +33,7 @@ struct MemberRemoval {
     // If nobody was asked, as in a script, refuse a certain loss of quorum unless --yes is given.
     if !invocation.asksForConfirmation, !invocation[Confirmation.yes], let loss = cluster.lossOfQuorum(byRemoving: id) {
       throw ShellError(
-        "removing \(cluster.name(of: id)) would cost the quorum",
-        plainly: "the cluster would lose quorum if \(cluster.name(of: id)) were removed", cause: loss,
+        "the cluster would lose quorum if \(cluster.name(of: id)) were removed", cause: loss,
         remedy: "repair or remove the failed members first, or pass --yes to remove this member anyway")
     }
     let isOnlyVoter = cluster.members.filter { !$0.isLearner }.map(\.id) == [id]

@@ -223,7 +223,7 @@ extension Invocation {
       [.down, .leaderless, .unstarted].contains(cluster.condition(of: member))
     else { return }
     throw ShellError(
-      "\(member.title) can't take the lead", plainly: "cannot transfer leadership to \(member.title)",
+      "cannot transfer leadership to \(member.title)",
       cause: "\(member.title) \(cluster.state(of: member))", remedy: "choose a member that `status` shows as healthy")
   }
 
@@ -254,8 +254,7 @@ extension Invocation {
       error.cause = "the argument does not match any member's name"
       error.remedy = "specify one of these members: \(choices)"
     case .failure(let failure):
-      error.otherWordings = error.wordings
-      error.plainMessage = "cannot look up the member \(word.shown)"
+      error = ShellError.badArguments("cannot look up the member \(word.shown)", at: word).copyingEtcdctl(error.message)
       error.cause = "the member list is unavailable: \(failure.cause ?? failure.message)"
       error.remedy = failure.remedy
     }
@@ -282,7 +281,7 @@ extension Arguments {
   package func peerURLs(_ urlList: String, from word: Word) throws(ShellError) -> [String] {
     let urls = urlList.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     do throws(EtcdError) { _ = try EtcdURL.peerURLs(urls) } catch {
-      throw ShellError(error.message, plainly: error.plainMessage, remedy: error.remedy, run: error.commands, at: word)
+      throw ShellError(error.message, remedy: error.remedy, run: error.commands, at: word)
     }
     return urls
   }

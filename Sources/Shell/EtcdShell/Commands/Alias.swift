@@ -34,7 +34,7 @@ extension Command {
     guard words.count > 1 else {
       guard let expansion = aliases[name.text] else {
         throw ShellError(
-          "no alias \(name.shown)", plainly: "there is no alias named \(name.shown)",
+          "there is no alias named \(name.shown)",
           remedy: "define it with `alias NAME COMMAND`", at: name)
       }
       return show(name.text, expansion)

@@ -69,7 +69,7 @@ private struct ConnectOptions: CommandOptions {
     hasHostFlag = GlobalFlags.host.contains { arguments.isGiven($0) }
     guard arguments.words.isEmpty, !hasHostFlag else { return }
     throw ShellError.badArguments(
-      "connect needs <endpoint>...", plainly: "connect needs an endpoint, --local or --ssh",
+      "connect needs an endpoint, --local or --ssh",
       usage: arguments.command.usage)
   }
 }

@@ -55,7 +55,7 @@ extension Command {
         records.rows.append(row)
       }
       try invocation.show(records)
-      for failure in contexts.failures { invocation.console.writeErrorLine(failure.text(forPerson: true)) }
+      for failure in contexts.failures { invocation.console.writeErrorLine(failure.inOwnWords.text()) }
       return
     }
     let connection = try contexts.connection(named: word)
@@ -153,7 +153,7 @@ extension ShellError {
       remedy = "use one of the defined contexts: \(names.joined(separator: ", "))"
     }
     return ShellError(
-      "no context \(word.shown)", plainly: "there is no context named \(word.shown)", cause: contexts.failure?.message,
+      "there is no context named \(word.shown)", cause: contexts.failure?.message,
       remedy: remedy, at: word)
   }
 }

@@ -33,7 +33,7 @@ extension Command {
     let rehearsal = Session(
       node: node, console: Console(sink: DiscardingSink()), input: session.input, mode: .script, table: session.table,
       program: session.program
-    ) { _ in throw ShellError("explain opens no connections", plainly: "`explain` cannot open new connections") }
+    ) { _ in throw ShellError("`explain` cannot open new connections") }
     rehearsal.viewpoint = invocation.viewpoint
     rehearsal.change { $0.aliases = session.settings.aliases }
     rehearsal.changeVariables { $0 = session.variables }

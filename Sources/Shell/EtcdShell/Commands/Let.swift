@@ -78,8 +78,7 @@ extension Command {
       let hasSkippedProgram =
         invocation.inner?.allEffects.contains(.runsPrograms) == true && !session.settings.writes.runsKeptPrograms
       throw ShellError(
-        "a dry run has no value for \(name.text)",
-        plainly: "the variable \(name.text) has no value, because the dry run skipped the command that sets it",
+        "the variable \(name.text) has no value, because the dry run skipped the command that sets it",
         remedy: hasSkippedProgram
           ? "pass --run-let to run the program anyway, or set the variable with -v \(name.text)=VALUE"
           : "set the variable with -v \(name.text)=VALUE",

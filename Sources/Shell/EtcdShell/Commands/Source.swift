@@ -43,8 +43,7 @@ extension Session {
   func reader(sourcing file: Word) throws(ShellError) -> ScriptReader {
     guard inputDepth < Self.sourceDepthLimit else {
       throw ShellError(
-        "\(file.shown) sources itself: \(Self.sourceDepthLimit) files are already open",
-        plainly: "cannot run \(file.shown): `source` commands are nested \(Self.sourceDepthLimit) levels deep", at: file
+        "cannot run \(file.shown): `source` commands are nested \(Self.sourceDepthLimit) levels deep", at: file
       )
     }
     var path = file.text

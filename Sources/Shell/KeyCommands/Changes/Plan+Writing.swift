@@ -92,7 +92,7 @@ extension Plan {
     let key = invocation.asksForConfirmation ? await conflict.key(on: invocation.etcd) : nil
     let example = key.map { ", such as \(invocation.quoted($0))" } ?? ""
     return ShellError(
-      "these keys were changed in the meantime\(example)", plainly: "another client changed some keys\(example)",
+      "another client changed some keys\(example)",
       remedy: "check the new values, then run the command again")
   }
 

@@ -82,8 +82,7 @@ private struct RevisionBounds {
     highest = try arguments.count(maximum)
     if highest > 0, lowest > highest {
       throw ShellError(
-        "--\(minimum.flag.name) \(lowest) is above --\(maximum.flag.name) \(highest)",
-        plainly: "--\(minimum.flag.name) \(lowest) is greater than --\(maximum.flag.name) \(highest)",
+        "--\(minimum.flag.name) \(lowest) is greater than --\(maximum.flag.name) \(highest)",
         remedy: "swap the two values, because no key can match both limits", status: ExitStatus.unsupported,
         at: arguments.word(of: minimum))
     }

@@ -20,8 +20,7 @@ extension Command {
     guard let kv = found else { throw await invocation.missingKey(word.data, at: revision) }
     guard kv.lease != 0 else {
       throw ShellError(
-        "\(word.shown) has no lease: it stays until it is deleted",
-        plainly: "\(word.shown) has no lease, so it does not expire",
+        "\(word.shown) has no lease, so it does not expire",
         remedy: "to make a key expire, use `put KEY VALUE --ttl DURATION`",
         status: ExitStatus.conditionFailed, at: word)
     }

@@ -10,16 +10,13 @@ import ShellOutput
 struct KeyHint {
   var text: String
   var advice = ScopeAdvice()
-  /// The hint's wording in the stable error message. It must not change, because `assert --fails-with` can match it.
-  fileprivate var matchableText: String
 
   var commands: [SuggestedCommand] { advice.commands }
   var textWithRemedy: String { advice.remedy.map { "\(text); \($0)" } ?? text }
 }
 
 extension Invocation {
-  /// The error for a key that doesn't exist. On a terminal, it names the key as typed, and a similar key that exists.
-  /// Scripts get the text of etcdctl v2 first, which they may search for.
+  /// The error for a key that doesn't exist. A person is also told of a similar key that exists.
   ///
   /// - Parameters:
   ///   - revision: the store's revision, which is part of the etcdctl v2 text.
@@ -28,17 +25,12 @@ extension Invocation {
     if let index = words.indices.first(where: { isPattern(at: $0) && words[$0].data == key }) {
       return noMatch(for: words[index])
     }
-    var forScript = V2Error.keyNotFound(key).error(at: revision, word: words.first)
-    if let emptiness = emptiness(of: key, isDirectory: isDirectory) {
-      forScript.otherWordings = forScript.wordings
-      forScript.plainMessage = emptiness
-    }
-    // A hint costs further requests, so look for a hint only if a person reads it or `assert --fails` may match it.
-    guard personReadsResults || Command.isFailureExpected else { return forScript }
-    let forPerson = await missingKeyWithHint(key, isDirectory: isDirectory)
-    var error = personReadsResults ? forPerson : forScript
-    error.otherWordings = forScript.wordings + forPerson.wordings
-    return error
+    var error = ShellError(
+      emptiness(of: key, isDirectory: isDirectory) ?? "key \(quoted(key)) not found",
+      status: ExitStatus.conditionFailed, at: words.first)
+    // A hint costs further requests, so look for one only if a person reads it.
+    if personReadsResults { await addHint(to: &error, for: key, isDirectory: isDirectory) }
+    return error.copyingEtcdctl(V2Error.keyNotFound(key).error(at: revision).message)
   }
 
   /// The message for a prefix or directory without keys; nil if the name stands for one key.
@@ -47,30 +39,20 @@ extension Invocation {
     return isDirectory ? "\(quoted(DirectoryPath.prefix(of: name))) is empty" : nil
   }
 
-  private func missingKeyWithHint(_ key: Data, isDirectory: Bool) async -> ShellError {
-    let name = quoted(key)
-    var error = ShellError(
-      "no key \(name)", plainly: "key \(name) not found", status: ExitStatus.conditionFailed,
-      at: words.first)
-    if let emptiness = emptiness(of: key, isDirectory: isDirectory) {
-      error.message = emptiness
-      error.plainMessage = emptiness
-    }
+  private func addHint(to error: inout ShellError, for key: Data, isDirectory: Bool) async {
     if viewpoint.revision != 0 { error.cause = "revision \(viewpoint.revision) was read, and not the latest data" }
     if let outside = await leadingSlashHint(outside: key) {
       error.cause = outside.text
       error.commands = outside.commands
     } else if let hint = await similarNameHint(for: key) {
-      error.message += "; \(hint.matchableText)"
-      error.plainMessage? += "; \(hint.text)"
+      error.message += "; \(hint.text)"
       error.remedy = hint.advice.remedy
       error.commands = hint.commands
     } else if !isDirectory, let other = await similarlySpelledKey(for: key) {
-      error.plainMessage? += "; did you mean \(quoted(other))?"
+      error.message += "; did you mean \(quoted(other))?"
     } else if isTypedAtPrompt, String(decoding: key, as: UTF8.self).contains(/\{[^{}]*,[^{}]*\}/) {  // {a,b}
       error.remedy = "etch does not expand braces, so write out each name"
     }
-    return error
   }
 
   /// A hint for a name that wasn't found because its wildcards were taken literally.
@@ -97,7 +79,7 @@ extension Invocation {
       kvs.contains(where: { pattern.match(in: $0.key) != nil })
     else { return nil }
     let text = "wildcards in quotes are ordinary characters; without the quotes, this pattern matches keys"
-    return KeyHint(text: text, matchableText: text)
+    return KeyHint(text: text)
   }
 
   /// A hint to use `--prefix`, if some keys begin with the text before a final `*`.
@@ -108,19 +90,7 @@ extension Invocation {
     let verb = count == 1 ? "begins" : "begin"
     let fact = "\(keyCount(Int(count))) \(verb) with \(quoted(key.dropLast()))"
     return KeyHint(
-      text: "* is not a wildcard here, but \(fact)", advice: adviceToSelect(key.dropLast(), with: Scope.prefix),
-      matchableText: "\(fact): \(matchableLine(selecting: key.dropLast(), with: "--prefix"))")
-  }
-
-  /// The command with `flag` and `name`, for ``KeyHint/matchableText``. It lacks most flags, so it is not for pasting.
-  private func matchableLine(selecting name: Data, with flag: String) -> String {
-    guard let index = scopeIndex else { return "get --prefix \(Quoting.argument(name))" }
-    var words = words
-    words[index].bytes = Array(name)
-    var revision = flags.given(Revision.start)
-    if revision == nil, command.parameters[index].kind == .pastKey { revision = -1 }  // `diff` and `revert`.
-    let revisionFlag = revision.map { " --rev \($0)" } ?? ""
-    return "\(command.name) \(flag)\(revisionFlag) \(Quoting.arguments(words))"
+      text: "* is not a wildcard here, but \(fact)", advice: adviceToSelect(key.dropLast(), with: Scope.prefix))
   }
 
   /// Suggests `--prefix` if the name is a directory and not a key.
@@ -169,7 +139,7 @@ extension Invocation {
     // Each name has two counts: as a key, and as a directory.
     for (index, name) in names.enumerated() {
       if counts[2 * index] > 0 {
-        return KeyHint(text: "did you mean \(quoted(name))?", matchableText: "there is \(Quoting.quoted(name))")
+        return KeyHint(text: "did you mean \(quoted(name))?")
       }
       let count = counts[2 * index + 1]
       if count > 0 { return await hint(atDirectory: name, withKeyCount: count) }
@@ -191,21 +161,7 @@ extension Invocation {
     } else {
       advice = await adviceToSelect(directory: name)
     }
-    // `matchableText` has its own commands: the same command with -r if that applies, or else `ls` and `get --prefix`.
-    var lines = "ls \(Quoting.argument(name)), get --prefix \(Quoting.argument(directory))"
-    if command.parameters.first?.kind == .key, command !== Command.get, scopeIndex != nil {
-      lines = matchableLine(selecting: name, with: "-r")
-    }
     return KeyHint(
-      text: "\(quoted(directory)) is a directory with \(keyCount(count))", advice: advice,
-      matchableText: "\(Quoting.quoted(directory)) holds \(keyCount(count)): \(lines)")
-  }
-}
-
-extension Quoting {
-  /// Quotes the words as a command's arguments, after `--` if any of them could be taken for a flag.
-  fileprivate static func arguments(_ words: [Word]) -> String {
-    let dashes = words.contains { $0.bytes.first == UInt8(ascii: "-") } ? ["--"] : []
-    return (dashes + words.map { quoted($0.bytes) }).joined(separator: " ")
+      text: "\(quoted(directory)) is a directory with \(keyCount(count))", advice: advice)
   }
 }

@@ -39,8 +39,7 @@ extension Comparer {
       // Fail if neither side has the key, so that a mistyped name isn't reported as having no differences.
       let key = invocation.words[0].data
       throw ShellError(
-        "neither side has a key \(isPrefix ? "that begins with" : "at or below") \(invocation.quoted(key))",
-        plainly: "no key matches \(invocation.quoted(key)), either in the cluster or in the --with source")
+        "no key matches \(invocation.quoted(key)), either in the cluster or in the --with source")
     }
     return isDifferent
   }

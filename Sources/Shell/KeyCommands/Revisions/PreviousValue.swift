@@ -11,8 +11,7 @@ extension Invocation {
     let last = try await lastRevisionOfPreviousValue(of: key, at: now)
     guard let previous = try await etcd.readablePair(key, at: last) else {
       throw ShellError(
-        "the previous value of \(quoted(key)) has been compacted away",
-        plainly: "the previous value of \(quoted(key)) was removed by compaction",
+        "the previous value of \(quoted(key)) was removed by compaction",
         remedy: session.replayAdvice, at: words.first)
     }
     return try await etcd.readablePair(key, at: previous.modRevision)?.modRevision ?? last

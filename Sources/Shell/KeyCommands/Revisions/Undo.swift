@@ -33,8 +33,7 @@ extension Command {
         otherClusters.isEmpty ? nil : "this session wrote to \(otherClusters); switch back to undo those writes"
       if log.hasForgottenWrites { cause = "\(EtcdError.historyWentBack.message), so earlier writes cannot be undone" }
       throw ShellError(
-        "this session has no write to take back" + (otherClusters.isEmpty ? "" : " on this cluster"),
-        plainly: "there is nothing to undo \(otherClusters.isEmpty ? "in this session" : "on this cluster")",
+        "there is nothing to undo \(otherClusters.isEmpty ? "in this session" : "on this cluster")",
         cause: cause, remedy: log.hasForgottenWrites ? nil : "use `revert KEY` to restore a key's previous value")
     }
     var retryAsPartial: [SuggestedCommand] { invocation.correctedLines(adding: [isPartial.flag]) }
@@ -45,12 +44,11 @@ extension Command {
         : "add --partial to undo only the key changes that etcd confirmed"
       if obstacle == .irreversible {
         throw ShellError(
-          "\(write.title) cannot be taken back", plainly: "`\(write.title)` cannot be undone",
+          "`\(write.title)` cannot be undone",
           cause: "the command changed something other than keys", remedy: remedy, run: retryAsPartial)
       }
       throw ShellError(
-        "it is not known what \(write.title) has written",
-        plainly: "`\(write.title)` cannot be undone, because its outcome is unknown",
+        "`\(write.title)` cannot be undone, because its outcome is unknown",
         cause: "etcd did not confirm the write; `log KEY` shows whether it was applied", remedy: remedy,
         run: retryAsPartial)
     }
@@ -69,7 +67,7 @@ extension Command {
       invocation.inform("skipped, because \(cause)")
     } catch let error as EtcdError where error.is(.compacted) {
       throw ShellError(
-        "\(write.title) can no longer be taken back", plainly: "`\(write.title)` can no longer be undone",
+        "`\(write.title)` can no longer be undone",
         cause: "a compaction removed the previous values",
         remedy: invocation.session.addingReplayAdvice(to: "restore the values from a backup; see `help recovery`"))
     } catch  where ShellError(any: error).message == EtcdError.noSpace.message && write.needsHistory {
@@ -137,8 +135,8 @@ private func undoWrite(_ write: RecordedWrite, of log: WriteLog, by invocation: 
   let count = outcome.summary.stepCount
   let sentence =
     write.commits.isEmpty
-    ? invocation.sentence("left \(write.title) as it is", plainly: "skipped `\(write.title)` without undoing it")
-    : invocation.sentence("took back \(write.title)", plainly: "undid `\(write.title)`") + ": \(keyCount(count))"
+    ? "skipped `\(write.title)` without undoing it"
+    : "undid `\(write.title)`: \(keyCount(count))"
   invocation.report(sentence, ["command": .text(write.title), "keys": .count(count)] + outcome.fields)
 }
 
@@ -153,13 +151,6 @@ extension ShellError {
 
   fileprivate init(_ refusal: Reversal.Refusal, of invocation: Invocation) {
     let name = invocation.quoted(refusal.key)
-    let scriptMessage =  // Scripts may match this wording. A terminal gets `reason` instead.
-      switch refusal.reason {
-      case .changed: "\(name) has been written again since"
-      case .deleted: "\(name) has been deleted since"
-      case .expired: "\(name) has ended with its lease since"
-      case .leaseEnded: "the lease of \(name) has ended, so the key would never expire"
-      }
     let reason =
       switch refusal.reason {
       case .changed: "\(name) was modified afterwards"
@@ -168,7 +159,7 @@ extension ShellError {
       case .leaseEnded: "the lease of \(name) no longer exists, so the restored key would never expire"
       }
     self.init(
-      scriptMessage, plainly: "cannot undo the last write: \(reason)",
+      "cannot undo the last write: \(reason)",
       remedy: "use `undo --partial` to skip this key, or check its history first",
       run: [invocation.suggestion("log", keys: [refusal.key])])
   }

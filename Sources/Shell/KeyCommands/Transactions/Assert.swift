@@ -13,9 +13,6 @@ extension Command {
   private static let failsWith = Flag.textBeforeCommand(
     "fails-with", "expect the command that follows to fail with an error that contains this text")
 
-  /// True while `assert --fails` runs a command. An error must then carry all its wordings, as any may be matched.
-  @TaskLocal static var isFailureExpected = false
-
   package static let assertion = Command(
     "assert", group: .keys, summary: "Fails unless a comparison is true",
     parameters: [Parameter("comparison", .text, repeated: true)], flags: [within, fails, failsWith],
@@ -100,7 +97,7 @@ extension Command {
     for layer in inner.layers where !mayLackInputFiles { try layer.redirection?.checkInputIsReadable() }
     let skippedCountBefore = session.script.skippedSteps.count
     do {
-      try await $isFailureExpected.withValue(true) { try await invocation.runInner() }
+      try await invocation.runInner()
     } catch {
       let isMisuse = ShellError(any: error).status == ExitStatus.badArguments
       if isMisuse || error is ExitRequest || Task.isCancelled { throw error }
@@ -114,16 +111,14 @@ extension Command {
       let isExpected = failure.wordings.contains { $0.lowercased().contains(expected.lowercased()) }
       if isExpected, !expected.isEmpty { return nil }
       return ShellError(
-        "assertion failed: \(name) has failed for another reason",
-        plainly: "assertion failed: \(name) failed with a different error than expected", cause: message,
+        "assertion failed: \(name) failed with a different error than expected", cause: message,
         status: ExitStatus.conditionFailed,
         at: invocation.words[0])
     }
     // A command that the dry run has skipped could not fail, so the assertion passes.
     if session.script.skippedSteps.count > skippedCountBefore { return nil }
     return ShellError(
-      "assertion failed: \(name) has succeeded",
-      plainly: "assertion failed: \(name) succeeded, but was expected to fail", status: ExitStatus.conditionFailed,
+      "assertion failed: \(name) succeeded, but was expected to fail", status: ExitStatus.conditionFailed,
       at: invocation.words[0])
   }
 }

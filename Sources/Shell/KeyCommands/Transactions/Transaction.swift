@@ -194,8 +194,7 @@ struct TransactionReader {
         if isLast, failure == nil, !input.isTyped { return elements }
         throw failure
           ?? ShellError(
-            "the transaction ended before the empty line that ends its part \"\(heading)\"",
-            plainly: "the input ended in the \"\(heading)\" part of the transaction",
+            "the input ended in the \"\(heading)\" part of the transaction",
             remedy: "end each of the three parts (comparisons, success requests, failure requests) with an empty line",
             status: ExitStatus.invalidInput)
       }

@@ -119,7 +119,7 @@ extension Command {
     let path = name.text
     if PeekedFile.isDirectory(path) || path.hasSuffix("/") {
       throw ShellError(
-        "\(name.shown) is a folder", plainly: "\(name.shown) names a directory",
+        "\(name.shown) names a directory",
         remedy: "specify a file, or add --format folder to write one file per key into the directory",
         status: ExitStatus.io, at: name)
     }

@@ -70,16 +70,14 @@ struct FolderExport {
     let shown = destination.shown
     guard invocation[KeyFileFlags.prunes] else {
       throw ShellError(
-        "\(shown) has files that are not among the keys: \(names)",
-        plainly: "\(shown) contains files that do not correspond to an exported key: \(names)",
+        "\(shown) contains files that do not correspond to an exported key: \(names)",
         cause: "a later import would treat these files as keys, so nothing was written",
         remedy: "choose an empty directory, or add --prune to delete these files", at: destination)
     }
     let allowsEmpty = invocation[KeyFileFlags.allowsEmpty]
     if files.matching.isEmpty, !allowsEmpty {
       throw ShellError(
-        "\(shown) has none of the keys, so --prune would delete every file: \(names)",
-        plainly: "no file in \(shown) corresponds to an exported key, so --prune would delete every file: \(names)",
+        "no file in \(shown) corresponds to an exported key, so --prune would delete every file: \(names)",
         remedy: "check the local directory and the prefix, or add --allow-empty to delete the files anyway",
         at: destination)
     }

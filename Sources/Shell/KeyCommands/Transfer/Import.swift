@@ -73,7 +73,7 @@ extension Command {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
     }
     if !plan.isDryRun || !invocation.personReadsResults {
-      let unchanged = invocation.sentence("the same already", plainly: "unchanged")
+      let unchanged = "unchanged"
       var sentence = "\(keyCount(sourceKeyCount)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
       sentence += ", \(unchangedCount) \(unchanged)"
       if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }

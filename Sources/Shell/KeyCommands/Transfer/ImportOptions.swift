@@ -56,7 +56,7 @@ struct ImportOptions: CommandOptions {
     let namesAreTargets = !names.isEmpty && strip.isEmpty  // --strip moves the keys away from the listed names.
     if into.isEmpty, !namesAreTargets {
       throw .badArguments(
-        "--prune needs a target", plainly: "--prune needs to know which keys it may delete",
+        "--prune needs to know which keys it may delete",
         remedy: strip.isEmpty
           ? "specify the directory to prune with --into, or list the key names after the source"
           : "specify the directory to prune with --into",
@@ -65,8 +65,7 @@ struct ImportOptions: CommandOptions {
     let word = arguments.word(of: KeyFileFlags.into)
     if let word, word.bytes.isEmpty || word.text == "--into=" {
       throw .badArguments(
-        "--prune needs a target, and --into is empty",
-        plainly: "--prune needs a directory to delete keys from, but --into is empty",
+        "--prune needs a directory to delete keys from, but --into is empty",
         remedy: "specify a directory, such as `--into .` for the current directory", at: word)
     }
     if names.isEmpty, into == Data([DirectoryPath.separator]) {

@@ -197,11 +197,10 @@ struct Importer {
     var refusal: ShellError?
     if isUnrelated, !invocation[KeyFileFlags.allowsEmpty] {
       refusal = ShellError(
-        "\(sourceName) has no key in common with the target, so --prune would delete all \(deletions.count)",
-        plainly: """
-          \(sourceName) has no key in common with the target, so --prune would delete all \(deletions.count) existing \
-          keys
-          """,
+        """
+        \(sourceName) has no key in common with the target, so --prune would delete all \(deletions.count) existing \
+        keys
+        """,
         cause: changes.first.map {
           """
           for example, the source has \(Quoting.quoted($0.key)), but the target has \
@@ -212,8 +211,7 @@ struct Importer {
         status: ExitStatus.invalidInput)
     } else if leaseConflicts.count > 0 {
       refusal = ShellError(
-        "\(sourceName) has other values for keys with a lease: \(leaseConflicts.listed)",
-        plainly: "\(sourceName) would change keys that are attached to a lease: \(leaseConflicts.listed)",
+        "\(sourceName) would change keys that are attached to a lease: \(leaseConflicts.listed)",
         cause: "keys with a lease usually belong to running programs, so --prune never changes them",
         remedy: "remove these keys from the source, or overwrite them with --yes and without --prune",
         status: ExitStatus.invalidInput)
@@ -248,7 +246,7 @@ struct Importer {
     }
     guard let refusal = refusal?.rewording({ "the import would be refused: \($0)" }) else { return }
     guard invocation.flags[Command.exitCodeFlag] else { throw refusal }
-    try invocation.warn(refusal.plainMessage ?? refusal.message)
+    try invocation.warn(refusal.inOwnWords.message)
   }
 
   /// Visits each key that differs, with the stored pair as the old side and the revision at which that was read.
@@ -308,7 +306,7 @@ struct Importer {
     try reportRenamingProblems(in: keys)
     if prunes, keys.content == .nothing, isPipe {
       throw ShellError(
-        "nothing came from \(sourceName)", plainly: "no data was received from \(sourceName)",
+        "no data was received from \(sourceName)",
         cause: "the program that writes to the pipe may have failed, so nothing was pruned",
         remedy: "if the source really has no keys, make the program print {}, as `export --format json` does",
         status: ExitStatus.invalidInput)

@@ -64,7 +64,7 @@ extension Arguments {
       let depth = given(KeyFileFlags.depth)
       if let depth, depth < 1 {
         throw ShellError(
-          "--depth \(depth): expected a number from 1 on", plainly: "--depth must be at least 1, but is \(depth)",
+          "--depth must be at least 1, but is \(depth)",
           at: word(of: KeyFileFlags.depth))
       }
       return MapLayout(depth: depth.map { Int($0) }, spreadsLists: self[KeyFileFlags.spreadsLists])

@@ -79,11 +79,10 @@ extension Invocation {
   private func refuse(_ flags: [Flag], for source: Word) throws(ShellError) {
     for flag in flags where isGiven(flag) {
       throw .badArguments(
-        "--\(flag.name) applies only to text files of keys, not to \(source.shown)",
-        plainly: """
-          --\(flag.name) cannot be used with \(source.shown), because it applies only to text files such as JSON \
-          or YAML
-          """, remedy: "omit --\(flag.name)",
+        """
+        --\(flag.name) cannot be used with \(source.shown), because it applies only to text files such as JSON \
+        or YAML
+        """, remedy: "omit --\(flag.name)",
         at: word(of: flag))
     }
   }

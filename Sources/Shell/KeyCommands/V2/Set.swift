@@ -97,8 +97,7 @@ private struct RemoveOptions: CommandOptions {
     condition = try arguments.condition(value: Command.withValue, index: Command.withIndex)
     if let index = arguments.given(Command.withIndex), index < 1 {
       throw ShellError(
-        "--with-index \(index): expected a number from 1 on",
-        plainly: "--with-index must be at least 1, but is \(index)", at: arguments.word(of: Command.withIndex))
+        "--with-index must be at least 1, but is \(index)", at: arguments.word(of: Command.withIndex))
     }
   }
 }
@@ -186,7 +185,8 @@ private struct V2Writer {
           return invocation.console.writeLine("deleted \(Quoting.name(key, isKey: true))")
         }
         invocation.console.write(
-          invocation.sentence("PrevNode.Value: ", plainly: "deleted \(Quoting.name(key, isKey: true)); its value was: ")
+          invocation.personReadsResults
+            ? "deleted \(Quoting.name(key, isKey: true)); its value was: " : "PrevNode.Value: "
         )
         for kv in response.prevKvs {
           try await invocation.show(echo(of: kv.value, at: key, isSecret: invocation.hasCredentialVariable(at: key)))

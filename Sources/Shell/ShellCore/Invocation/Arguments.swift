@@ -48,8 +48,7 @@ extension Arguments {
     let value = self[flag]
     if value < 0 {
       throw ShellError(
-        "--\(flag.flag.name) \(value): expected a number from 0 on",
-        plainly: "--\(flag.flag.name) must be 0 or greater, not \(value)", at: word(of: flag))
+        "--\(flag.flag.name) must be 0 or greater, not \(value)", at: word(of: flag))
     }
     return value
   }

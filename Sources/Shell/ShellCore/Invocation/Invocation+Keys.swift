@@ -66,8 +66,7 @@ extension Invocation {
       let current = viewpoint.revision == 0 ? try await etcd.currentRevision() : viewpoint.revision
       guard current > count else {
         throw ShellError(
-          "\(word.shown): revision \(current) has only \(current - 1) before it",
-          plainly: "\(word.shown) goes back too far: the current revision is \(current)", at: word)
+          "\(word.shown) goes back too far: the current revision is \(current)", at: word)
       }
       return current - count
     case .time(let time): return try await revision(at: time, word)

@@ -45,11 +45,6 @@ extension Invocation {
     if audience == .etcdctl, conventions.program != .etcdutl { inform("\(text)\n") }
   }
 
-  /// Returns the clearer `plain` wording for a person, and otherwise the `stable` one, which scripts depend on.
-  package func sentence(_ stable: String, plainly plain: String) -> String {
-    personReadsResults && !printsFields ? plain : stable
-  }
-
   /// Prints a response, or for a person a sentence about it.
   package func show(_ output: CommandOutput, saying sentence: String) async throws {
     guard personReadsResults, format == .simple else { return try await show(output) }

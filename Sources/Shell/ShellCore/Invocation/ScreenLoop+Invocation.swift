@@ -9,8 +9,7 @@ extension ScreenLoop {
     let session = invocation.session
     guard session.console.isTerminal, !invocation.audience.isPipe, LineEditor.isPossible() else {
       throw ShellError(
-        "\(invocation.command.name) needs a terminal that can move its cursor",
-        plainly: "\(invocation.command.name) needs a terminal that supports full-screen output", remedy: remedy,
+        "\(invocation.command.name) needs a terminal that supports full-screen output", remedy: remedy,
         status: ExitStatus.unsupported)
     }
     self.init(on: session.console, isColored: session.console.isColored && session.settings.isColored)

@@ -26,7 +26,7 @@ extension Invocation {
     console.writeRaw(response.output)
     if let failure = response.failure {
       throw ShellError(
-        failure.message, plainly: failure.plainMessage, cause: failure.cause, remedy: failure.remedy,
+        failure.message, cause: failure.cause, remedy: failure.remedy,
         status: failure.status)
     }
   }

@@ -11,7 +11,6 @@ struct LabRequest: SocketMessage {
 struct LabResponse: SocketMessage {
   struct Failure: Codable {
     var message: String
-    var plainMessage: String?
     var cause: String?
     var remedy: String?
     var status: Int32

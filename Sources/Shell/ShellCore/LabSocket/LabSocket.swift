@@ -47,7 +47,7 @@ package struct LabSocket: Sendable {
     } catch {
       let error = ShellError(any: error)
       failure = LabResponse.Failure(
-        message: error.message, plainMessage: error.plainMessage, cause: error.cause, remedy: error.remedyWithCommands,
+        message: error.message, cause: error.cause, remedy: error.remedyWithCommands,
         status: error.status)
     }
     console.flush()

@@ -81,13 +81,9 @@ package struct HeldWrites {
     guard await overlay.hasWritten || dependsOnReads else { return }
     throw ShellError(
       """
-      \(settings.writes.isDryRun ? "a dry run" : "an atomic script") cannot change its cluster or user after it has \
-      used keys
+      \(settings.writes.isDryRun ? "a dry run" : "an atomic script") cannot switch to another cluster or user \
+      after it has accessed keys
       """,
-      plainly: """
-        \(settings.writes.isDryRun ? "a dry run" : "an atomic script") cannot switch to another cluster or user \
-        after it has accessed keys
-        """,
       remedy: "move this line to the beginning of the script", status: ExitStatus.unsupported)
   }
 
@@ -168,13 +164,9 @@ package struct HeldWrites {
     case .conflict(let key):
       ShellError(
         """
-        \(Self.nothingWritten): \(key.map { Quoting.quoted($0) } ?? "a key") has changed since the script began to \
-        read
+        \(Self.nothingWritten): \(key.map { Quoting.quoted($0) } ?? "a key") changed in the cluster while the \
+        script was running
         """,
-        plainly: """
-          \(Self.nothingWritten): \(key.map { Quoting.quoted($0) } ?? "a key") changed in the cluster while the \
-          script was running
-          """,
         remedy: "run the script again", status: ExitStatus.conditionFailed)
     case .tooLarge(let error):
       ShellError(
@@ -188,9 +180,7 @@ package struct HeldWrites {
     case .refused(let error): ShellError(error).rewording { "\(Self.nothingWritten): \($0)" }
     case .unknown(let error):
       ShellError(
-        "either all or nothing was written, but etcd has not said which: \(error.message)",
-        plainly:
-          "etcd did not confirm the transaction, so either all or none of the writes were applied: \(error.message)",
+        "etcd did not confirm the transaction, so either all or none of the writes were applied: \(error.message)",
         cause: error.cause,
         remedy: remedy(forUnknownOutcome: error), run: error.isAlarm ? error.commands : [])
     }

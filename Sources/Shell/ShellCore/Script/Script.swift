@@ -109,7 +109,7 @@ package struct Script: Sendable {
         if script.haltReason == nil { try await jobs.catchUp(with: session.etcd) }
       } catch {
         guard toleratesOutage else { throw error }
-        session.warnAfterwards(Warning(error.plainMessage ?? error.message, cause: error.cause))
+        session.warnAfterwards(Warning(error.inOwnWords.message, cause: error.cause))
       }
       guard hasSucceeded else { return status }
       try await jobs.checkLocks(on: session.etcd)

@@ -35,7 +35,7 @@ struct ScriptInput: LineInput {
     if let next, next.count <= 1 || (!beginsCommand(next[0]) && next[0] != "#") { return self }
     if let piped { return piped }
     throw ShellError(
-      "there is no input for this line", plainly: "this command needs input, but none was provided",
+      "this command needs input, but none was provided",
       cause: "no data follows the command in the script, and nothing is piped to etch",
       remedy: "add `< FILE` to read the input from a file", status: ExitStatus.invalidInput)
   }

@@ -83,7 +83,7 @@ package final class ScriptState: Sendable {
   /// Records that a warning was shown, and returns true if it was the first time.
   @discardableResult
   func recordShown(_ warning: ShellError) -> Bool {
-    state.withLock { $0.shownWarnings.insert(warning.text(forPerson: false)).inserted }
+    state.withLock { $0.shownWarnings.insert(warning.text()).inserted }
   }
 
   func takeLateWarning() -> ShellError? { state.withLock { $0.lateWarning.take() } }

@@ -44,7 +44,7 @@ extension Guards {
       return
     }
     throw ShellError.badArguments(
-      "\(name) would save nothing", plainly: "\(name) has no keys to save", cause: cause,
+      "\(name) has no keys to save", cause: cause,
       remedy: "pass --endpoints or --context to select a cluster; to back up an empty in-memory node, pass `--nodes 1`")
   }
 

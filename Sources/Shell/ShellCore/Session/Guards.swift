@@ -109,8 +109,7 @@ package struct Guards {
     switch command.place {
     case .remote where node.isEmbedded:
       throw ShellError(
-        "\(command.name) needs remote nodes; this is the embedded one",
-        plainly: "\(command.name) needs a remote cluster, but this session uses an embedded node",
+        "\(command.name) needs a remote cluster, but this session uses an embedded node",
         remedy: "connect to a cluster with `connect ENDPOINTS`", status: ExitStatus.unsupported)
     case .lab where node.lab == nil && node.labSocket == nil:
       let message =

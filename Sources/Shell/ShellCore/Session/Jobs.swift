@@ -75,7 +75,7 @@ package final class Jobs: Sendable {
 
   private func end(_ job: Job, _ failure: ShellError?) {
     guard all.contains(where: { $0 === job }) else { return }
-    let reason = failure.map { ": \($0.text(forPerson: false))" } ?? ""
+    let reason = failure.map { ": \($0.text())" } ?? ""
     console.writeErrorLine("[\(job.number)] ended: \(job.title)\(reason)")
     // Halt the script before removing the job, so that no line can run without the lock's protection.
     if job.fence != nil { script?.halt(because: job.lostLockError) }

@@ -90,10 +90,10 @@ public struct LocalNodes: Sendable {
 
   /// For sessions without embedded nodes.
   package static let none = LocalNodes { _, _ in
-    throw ShellError("there is no embedded node here", plainly: "embedded nodes are not supported in this session")
+    throw ShellError("embedded nodes are not supported in this session")
   } restore: { _ in
     throw ShellError(
-      "no snapshot can be restored here", plainly: "restoring a snapshot is not supported in this session")
+      "restoring a snapshot is not supported in this session")
   } clusterID: { _ in
     0
   } reusesIDs: { _ in
@@ -101,10 +101,10 @@ public struct LocalNodes: Sendable {
   } members: { _ in
     throw ShellError("reading a snapshot's members is not supported in this session")
   } hash: { _, _ in
-    throw ShellError("no file can be hashed here", plainly: "hashing a database file is not supported in this session")
+    throw ShellError("hashing a database file is not supported in this session")
   } v2Content: { _, _ in
     throw ShellError(
-      "no folder can be checked here", plainly: "checking a data directory is not supported in this session")
+      "checking a data directory is not supported in this session")
   }
 
   /// - Parameters:

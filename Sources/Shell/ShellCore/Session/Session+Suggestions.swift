@@ -72,12 +72,12 @@ extension Session {
 }
 
 extension ShellError {
-  /// A terminal gets the plain wording, a log gets both wordings, and whoever expects etcdctl gets only its wording.
+  /// If the error copies etcdctl's text, a terminal gets etch's own, a log both, and whoever expects etcdctl the copy.
   package func text(
     for console: Console, as program: ProgramName, isEtcdctlLine: Bool = false, formatter: SuggestedCommand.Formatter
   ) -> String {
-    if program == .etch, console.isErrorTerminal { return text(forPerson: true, formatter: formatter) }
+    if program == .etch, console.isErrorTerminal { return inOwnWords.text(formatter: formatter) }
     let error = program == .etch && !isEtcdctlLine ? explainedForLog : self
-    return error.text(forPerson: false, formatter: formatter)
+    return error.text(formatter: formatter)
   }
 }

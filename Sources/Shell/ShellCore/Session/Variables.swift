@@ -123,8 +123,7 @@ package struct Variables: Sendable {
         environment.append((name, text))
       } else if Self.isNamed(name, in: line) {
         throw ShellError(
-          "a program can't be given the variable \(name)",
-          plainly: "cannot pass the variable \(name) to an external program",
+          "cannot pass the variable \(name) to an external program",
           cause: value.count < Self.environmentValueLimit
             ? "the value contains a NUL byte or is not valid UTF-8"
             : "the value is \(value.count) bytes long, and must be shorter than \(Self.environmentValueLimit) bytes",

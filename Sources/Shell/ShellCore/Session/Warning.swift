@@ -74,7 +74,7 @@ package struct Warning: Sendable {
   /// Prints or throws the warning before a session has begun.
   package func issue(on console: Console, with settings: Settings) throws(ShellError) {
     try enforce(settings)
-    console.writeErrorLine(label + problem.text(forPerson: false))
+    console.writeErrorLine(label + problem.text())
   }
 }
 

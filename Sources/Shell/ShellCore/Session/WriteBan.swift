@@ -45,8 +45,7 @@ package enum WriteBan: Sendable {
     case .imposed(let refusal): return refusal
     case .readOnly:
       error = ShellError(
-        "\(name) may write, and this session is read-only",
-        plainly: "\(name) can modify the cluster, but this session is read-only")
+        "\(name) can modify the cluster, but this session is read-only")
       if mode == .oneShot {
         error.remedy = "to allow writes, use `etch … -c ':set readonly off' -c COMMAND`"
       } else {
@@ -54,13 +53,12 @@ package enum WriteBan: Sendable {
         error.commands = [":set readonly off"]
       }
     case .past(let revision), .revisionFlag(let revision):
-      error = ShellError("\(name) may write, and this session reads revision \(revision)")
       if case .past = self {
-        error.plainMessage = "\(name) cannot write while viewing past revision \(revision)"
+        error = ShellError("\(name) cannot write while viewing past revision \(revision)")
         error.remedy = "return to the current revision"
         error.commands = ["at now"]
       } else {
-        error.plainMessage = "\(name) cannot write while reading past revision \(revision)"
+        error = ShellError("\(name) cannot write while reading past revision \(revision)")
         error.remedy = "remove --rev, which applies only to reads"
       }
     }

@@ -23,8 +23,7 @@ extension CommandTable {
 
   static func typographicDash(_ word: Word, _ meant: String) -> ShellError {
     ShellError(
-      "\(word.shown) is not a flag: its dash is not a plain one",
-      plainly: "\(word.shown) begins with a typographic dash instead of a hyphen (-)",
+      "\(word.shown) begins with a typographic dash instead of a hyphen (-)",
       remedy: "did you mean \(meant)? To keep the argument as typed, put -- before it", at: word)
   }
 

@@ -69,8 +69,7 @@ extension CommandTable {
     let names = family.map { String($0.name.dropFirst(name.count + 1)) }
     guard let second = rest.first else {
       return ShellError(
-        "\(name) needs one of: \(names.joined(separator: ", "))",
-        plainly: "\(name) needs a subcommand: \(names.joined(separator: ", "))", at: first)
+        "\(name) needs a subcommand: \(names.joined(separator: ", "))", at: first)
     }
     let advice = CommandSpelling.first(matching: [first] + rest)?.remedy
     let similar = NearMiss.best(for: second.text, among: names)

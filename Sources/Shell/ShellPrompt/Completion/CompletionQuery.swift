@@ -61,7 +61,7 @@ final class CompletionQuery: Sendable {
   func cancel() { state.withLock { $0.task }?.cancel() }
 
   private static func text(of error: ShellError) -> String {
-    let reason = (error.plainMessage ?? error.message).trimmingPrefix("etcdserver: ")
+    let reason = error.inOwnWords.message.trimmingPrefix("etcdserver: ")
     return "cannot complete: \(reason)" + (error.cause.map { "; \($0)" } ?? "")
   }
 

@@ -173,7 +173,7 @@ struct PromptInterpreter: Sendable {
       !session.table.beginsCommand(words[0].text), session.settings.aliases[words[0].text] == nil,
       let spelling = CommandSpelling.first(matching: words + [Word("KEY")]), spelling.usage?.contains("KEY") == true
     else { return }
-    error.plainMessage = "\(words[0].shown) needs a key"
+    error.message = "\(words[0].shown) needs a key"
     error.remedy = spelling.remedy
     throw error
   }

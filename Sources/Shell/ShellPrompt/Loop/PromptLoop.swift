@@ -145,7 +145,7 @@ struct PromptLoop {
       return session.console.writeErrorLine("press Enter to run the command below, or Ctrl-C to cancel")
     }
     let error = ShellError(any: failure)
-    let text = session.console.fitted("Error: \(error.text(forPerson: true).escapingControls)")
+    let text = session.console.fitted("Error: \(error.inOwnWords.text().escapingControls)")
     let label = TerminalStyle(color: isColored).paint("Error:", "1;31")
     session.console.writeError(text.replacing("Error:", with: label, maxReplacements: 1) + "\n")
   }

@@ -97,7 +97,7 @@ struct CommandTableWarningTests {
     }
     let onTerminal = try #require(await run(line, isTerminal: true))
     let inPipe = try #require(await run(line, isTerminal: false))
-    for text in [onTerminal.message, onTerminal.plainMessage ?? onTerminal.message, inPipe.message] {
+    for text in [onTerminal.message, onTerminal.inOwnWords.message, inPipe.message] {
       for isTerminal in [true, false] {
         #expect(try await run("assert --fails-with '\(text)' \(line)", isTerminal: isTerminal) == nil, "\(text)")
       }

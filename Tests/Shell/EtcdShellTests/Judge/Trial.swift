@@ -48,7 +48,7 @@ struct Trial {
 
   private var hasChangedStore: Bool { ledger.states.dropFirst(start + 1).contains(where: \.isByShell) }
   private var isDeclined: Bool { exchange?.isAgreed == false }
-  private var message: String { errors + (failure.map { $0.text(forPerson: false) } ?? "") }
+  private var message: String { errors + (failure.map { $0.text() } ?? "") }
 
   var brokenPromise: String? {
     let writes = writes

@@ -38,7 +38,7 @@ struct ClusterClient: Sendable {
     }
     if let balancer = balancers.first, discovered.isEmpty {
       throw ShellError(
-        "cannot act on one member at a time", plainly: "cannot connect to individual members through a load balancer",
+        "cannot connect to individual members through a load balancer",
         cause: "\(balancer) is a load balancer that forwards requests to different members",
         remedy: "pass only the members' own client URLs with --endpoints")
     }

@@ -161,15 +161,15 @@ struct MemberReplacement {
     return plan
   }
 
-  private func steps(_ cluster: Observation) -> [PlanStep] {
+  private func steps(_ cluster: Observation) -> [String] {
     let needsAdding = replacement.new == nil
     let needsPromoting = replacement.promotes && (replacement.new?.isLearner ?? true)
 
     // Leadership is transferred just before the first membership change.
     var pendingTransferSource = replacement.old
-    var steps: [PlanStep] = []
+    var steps: [String] = []
     func appendMembershipChange(_ text: String) {
-      steps.append(PlanStep(text).afterLeadershipTransfer(from: pendingTransferSource, in: cluster))
+      steps.append(cluster.step(text, afterLeadershipTransferFrom: pendingTransferSource))
       pendingTransferSource = nil
     }
 
@@ -177,20 +177,20 @@ struct MemberReplacement {
     if needsAdding { appendMembershipChange("add \(name) at \(urls) as a learner") }
     if replacement.needsStarting { steps.append(startStep) }
     steps.append(
-      PlanStep(needsPromoting ? "promote \(name) when it has caught up" : "wait until \(name) has caught up"))
+      needsPromoting ? "promote \(name) when it has caught up" : "wait until \(name) has caught up")
     if let old = replacement.old, !replacement.removesFirst { appendMembershipChange(removalStep(of: old, cluster)) }
     return steps
   }
 
-  private var startStep: PlanStep {
+  private var startStep: String {
     let start = "start \(name) with an empty data directory"
-    if invocation.session.node.isEmbedded { return PlanStep("start it with an empty data folder", plainly: start) }
-    return PlanStep("wait until you have started it with an empty data folder", plainly: "wait for you to \(start)")
+    if invocation.session.node.isEmbedded { return start }
+    return "wait for you to \(start)"
   }
 
   private func removalStep(of old: Member, _ cluster: Observation) -> String {
     var text = "remove \(old.title) at \(old.peerUrls.joined(separator: ","))"
-    if !cluster.works(old) { text += ", which \(cluster.stateForScripts(of: old))" }
+    if !cluster.works(old) { text += ", which \(cluster.state(of: old))" }
     return text
   }
 
@@ -356,8 +356,7 @@ struct MemberReplacement {
       }
       guard let listed = cluster.members.first(where: { $0.id == new.id }) else {
         throw ShellError(
-          "the new \(name) has been removed meanwhile",
-          plainly: "the new member \(name) was removed while etch was waiting for it")
+          "the new member \(name) was removed while etch was waiting for it")
       }
       member = listed
       if operation.lab == nil { advice.update(for: member, in: cluster) }

@@ -140,11 +140,11 @@ private struct MemberRestart {
     for member in members {
       var text = "restart \(member.title)"
       if !cluster.works(member) {
-        text += " (it \(cluster.stateForScripts(of: member)))"
+        text += " (it \(cluster.state(of: member)))"
       } else if let uptime = cluster.uptime(of: member) {
         text += " (\(uptime))"
       }
-      plan.steps.append(PlanStep(text).afterLeadershipTransfer(from: member, in: cluster))
+      plan.steps.append(cluster.step(text, afterLeadershipTransferFrom: member))
     }
     if options.nameCount == 0 {
       plan.warnings = cluster.members.filter(\.name.isEmpty).map {
@@ -280,21 +280,18 @@ private struct MemberRestart {
 
   private func reportRecovery(of member: Member, as probe: Probe?, after before: Probe?, on operation: RollingOperation)
   {
-    var sentence = "\(member.title) is back"
-    var plain = "\(member.title) is back online"
+    var sentence = "\(member.title) is back online"
     let version = probe?.version
     if let probe, let before, probe.metrics != nil, before.metrics != nil, probe.isEtch != before.isEtch {
       // Name the programs, because etch reports the etcd release that it emulates, which would look like a downgrade.
       let programs = [probe, before].map { $0.isEtch ? "etch" : "etcd \($0.version ?? "")" }
       sentence += ", and runs \(programs[0]) instead of \(programs[1])"
-      plain = sentence
     } else if var running = version {
       if let oldVersion = before?.version, oldVersion != version { running += " instead of \(oldVersion)" }
-      sentence += ", and runs \(running)"
-      plain += ", running version \(running)"
+      sentence += ", running version \(running)"
     }
     operation.report(
-      sentence, plainly: plain,
+      sentence,
       [
         "name": .text(member.title), "id": .text(memberText(member.id)),
         "version": version.map { .text($0) } ?? .nothing,
@@ -337,14 +334,12 @@ private struct MemberRestart {
     try Task.checkCancellation()
     guard let status else {
       throw ShellError(
-        "the program for \(member.title) was stopped after \(GoValue.text(limit))",
-        plainly: "the restart program for \(member.title) timed out after \(GoValue.text(limit))",
+        "the restart program for \(member.title) timed out after \(GoValue.text(limit))",
         remedy: "make sure that the program exits after starting the member, or increase --wait-timeout")
     }
     if status != 0 {
       throw ShellError(
-        "the program for \(member.title) has failed with status \(status)",
-        plainly: "the restart program for \(member.title) failed with exit status \(status)")
+        "the restart program for \(member.title) failed with exit status \(status)")
     }
   }
 }

@@ -56,18 +56,16 @@ struct RollingDefragmentation {
         ? RollingOperation.remedyForUnreachableMembers : RollingOperation.remedyForUnhealthyCluster)
   }
 
-  func steps(_ cluster: Observation) -> [PlanStep] {
-    var steps: [PlanStep] = []
+  func steps(_ cluster: Observation) -> [String] {
+    var steps: [String] = []
     for member in plan.members {
       var text = "defragment \(member.title)"
       if let size = cluster.probe(of: member)?.size { text += " (\(sizeText(size)))" }
-      steps.append(PlanStep(text).afterLeadershipTransfer(from: member, in: cluster))
+      steps.append(cluster.step(text, afterLeadershipTransferFrom: member))
     }
     for member in plan.probablyDefragmented {
       steps.append(
-        PlanStep(
-          "leave \(member.title) as it is, if it is then as small as the others",
-          plainly: "skip \(member.title), unless its database is larger than those of the defragmented members"))
+        "skip \(member.title), unless its database is larger than those of the defragmented members")
     }
     return steps
   }
@@ -127,9 +125,7 @@ struct RollingDefragmentation {
       !DefragmentationPlan.isRoughlyAsSmall(cluster.probe(of: $0)?.size ?? .max, as: defragmentedSize)
     }
     for member in plan.probablyDefragmented where !larger.contains(member) {
-      let note = operation.invocation.sentence(
-        "\(member.title) is as small already", plainly: "skipped \(member.title), which does not need defragmentation")
-      operation.invocation.announce(note)
+      operation.invocation.announce("skipped \(member.title), which does not need defragmentation")
     }
     try await operation.forEachMember(
       larger, action: RollingStep.defragment, acceptsPause: acceptsPause, resumePoint: { _ in resumePoint() },
@@ -138,10 +134,11 @@ struct RollingDefragmentation {
   }
 
   private static func report(_ member: Member, before: Probe, size: Int64, on operation: RollingOperation) {
-    var plain = "defragmented \(member.title)"
-    if let oldSize = before.size { plain += " from \(sizeText(oldSize)) to \(sizeText(size))" }
-    let sentence = operation.invocation.sentence(
-      "Finished defragmenting etcd member[\(before.endpoint)]", plainly: plain)
+    var sentence = "Finished defragmenting etcd member[\(before.endpoint)]"  // As etcdctl says it.
+    if operation.invocation.personReadsResults {
+      sentence = "defragmented \(member.title)"
+      if let oldSize = before.size { sentence += " from \(sizeText(oldSize)) to \(sizeText(size))" }
+    }
     operation.report(
       sentence,
       [

@@ -53,7 +53,7 @@ extension RollingOperation {
     } catch {
       if error.isDenial {
         throw ShellError(
-          "only root may \(action)", plainly: "you need the root role to \(action)",
+          "you need the root role to \(action)",
           remedy: "authenticate as root, for example with `--user root`")
       }
     }
@@ -75,7 +75,7 @@ extension RollingOperation {
   static func stopped(before member: Member?, cause: String) -> ShellError {
     guard let member else { return ShellError("the operation stopped before its next step", cause: cause) }
     return ShellError(
-      "stopped before \(member.title)", plainly: "the operation stopped before processing \(member.title)", cause: cause
+      "the operation stopped before processing \(member.title)", cause: cause
     )
   }
 

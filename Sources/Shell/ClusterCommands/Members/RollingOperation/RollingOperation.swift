@@ -16,7 +16,7 @@ import Synchronization
 /// 3. On the first failure or on Ctrl-C, report the progress and print the command that resumes the operation.
 final class RollingOperation: Sendable {
   struct Plan {
-    var steps: [PlanStep] = []
+    var steps: [String] = []
     var warnings: [String] = []
     var notes: [String] = []
     /// The members that the steps take out of service, one at a time.
@@ -89,14 +89,14 @@ final class RollingOperation: Sendable {
     _ plan: Plan, for invocation: Invocation, after cluster: Observation,
     steps: @escaping @Sendable (RollingOperation) async throws -> Void
   ) async throws {
-    for (index, step) in plan.steps.enumerated() { invocation.console.writeErrorLine("\(index + 1). \(step.text)") }
+    for (index, step) in plan.steps.enumerated() { invocation.console.writeErrorLine("\(index + 1). \(step)") }
     let findings = Diagnosis(cluster).rollingWarnings.map(\.text).filter { !plan.warnings.contains($0) }
     for warning in plan.warnings + findings { try invocation.warn(warning) }
     try invocation.warn(of: plan.peerURLWarnings)
     try invocation.informOfUnverifiedQuorum(without: plan.membersToStop, in: cluster)
     plan.notes.forEach(invocation.note)
     if invocation.flags[dryRun] {
-      return invocation.report(plan.fields + ["steps": .texts(plan.steps.map(\.scriptText))]) {}
+      return invocation.report(plan.fields + ["steps": .texts(plan.steps)]) {}
     }
     var question = Question("Run these steps?")
     if let loss = plan.irreversibleEffect { question.facts = [invocation.console.fitted(loss.escapingControls)] }
@@ -388,8 +388,7 @@ final class RollingOperation: Sendable {
       if let member, let failures = describeFailures(in: cluster, except: member, hasFailed: isDown) {
         if .now - othersLastUp > gracePeriod {
           throw ShellError(
-            "stopped, because another member has failed",
-            plainly: "the operation stopped because another member failed", cause: failures)
+            "the operation stopped because another member failed", cause: failures)
         }
         progressText = "\(failures); do not stop any other member"
       } else {
@@ -397,7 +396,7 @@ final class RollingOperation: Sendable {
       }
       if .now - start > limit {
         throw ShellError(
-          "gave up after \(GoValue.text(limit))", plainly: "timed out after \(GoValue.text(limit))", cause: reason)
+          "timed out after \(GoValue.text(limit))", cause: reason)
       }
       try await progress.pause(showing: progressText)
     }
@@ -418,9 +417,9 @@ final class RollingOperation: Sendable {
     }.get()
   }
 
-  /// Prints the result of a step: `plain` for a person, and otherwise `sentence` or `fields`, which scripts rely on.
-  func report(_ sentence: String, plainly plain: String? = nil, _ fields: Record) {
-    invocation.reportRow(invocation.sentence(sentence, plainly: plain ?? sentence), fields)
+  /// Prints the result of a step.
+  func report(_ sentence: String, _ fields: Record) {
+    invocation.reportRow(sentence, fields)
     invocation.console.flush()
   }
 }
