@@ -1,20 +1,12 @@
-/// Tells the tokenizer what a `!` means at the start of a word other than a statement's first.
+/// Tells the tokenizer whether a `!` after a statement's first word gives the rest of the line to the system shell.
 ///
 /// That depends on the commands, which the tokenizer doesn't know: `time !ls` runs a program, and `put key !ls` stores
 /// text.
 public struct SystemLineRule: Sendable {
-  public enum Meaning: Sendable {
-    case text
-    /// The rest of the line is for the system shell.
-    case systemLine
-    /// Like `systemLine`, except that a `!` followed by a space and exactly one argument is two ordinary words.
-    case systemLineIfAttached
-  }
-
   /// For text that contains no nested commands.
-  public static let firstWordOnly = SystemLineRule { _ in .text }
+  public static let firstWordOnly = SystemLineRule { _ in false }
 
-  public let meaning: @Sendable (_ precedingWords: [Word]) -> Meaning
+  public let applies: @Sendable (_ precedingWords: [Word]) -> Bool
 
-  public init(_ meaning: @escaping @Sendable (_ precedingWords: [Word]) -> Meaning) { self.meaning = meaning }
+  public init(_ applies: @escaping @Sendable (_ precedingWords: [Word]) -> Bool) { self.applies = applies }
 }

@@ -44,8 +44,8 @@ public struct Tokenizer {
     /// After a carriage return outside quotes, which is a space only before a line feed.
     case carriageReturn(inWord: Bool)
     case hereDocument
-    /// After a `!` that gives the rest of the line to the system shell. With `mustBeAttached`, a space may cancel that.
-    case systemLine(mustBeAttached: Bool)
+    /// After a `!` that gives the rest of the line to the system shell.
+    case systemLine
     /// After an error, up to the end of the line.
     case skip
   }
@@ -106,8 +106,6 @@ public struct Tokenizer {
   public var rule: SystemLineRule
   /// If nil, a statement ends with its line even after an operator.
   public var continuation: Continuation?
-  /// The index in `words` of a `!` that counts as an ordinary word for now, because a space followed it.
-  private var spacedSystemLineIndex: Int?
   /// The state of a system line that backslashes have continued, and the number of bytes that it has read.
   private var continuedSystemLine: (ending: SystemLineScanner, count: Int)?
 
@@ -218,17 +216,11 @@ public struct Tokenizer {
           position += 1
           isAtCommentStart = !words.isEmpty
           mode = .comment
-        case _ where spacedSystemLineIndex != nil && continuesSpacedSystemLine(with: byte):
-          // Turn the last two words, such as `!` and `echo`, back into the start of a system line.
-          current = [UInt8(ascii: " ")] + words.removeLast().bytes + [UInt8(ascii: " ")]
-          let mark = words.removeLast()
-          wordStart = (mark.line, mark.column)
-          mode = .systemLine(mustBeAttached: false)
-        case UInt8(ascii: "!") where exclamationMarkMeaning != .text:
+        case UInt8(ascii: "!") where mayBeginSystemLine:
           position += 1
           if words.isEmpty { statementLine = line }
           wordStart = (line, column)
-          mode = .systemLine(mustBeAttached: exclamationMarkMeaning == .systemLineIfAttached)
+          mode = .systemLine
         default:
           if words.isEmpty { statementLine = line }
           wordStart = (line, column)
@@ -362,12 +354,6 @@ public struct Tokenizer {
         if end < input.count { mode = .gap }
       case .hereDocument:
         if let ended = try readHereDocument(input, &position, &lineStart) { return ended }
-      case .systemLine(mustBeAttached: true) where current.isEmpty && RequestLine.isBlank(byte):
-        // A space follows the `!`, so read it as a word. `continuesSpacedSystemLine` may reverse that later.
-        spacedSystemLineIndex = words.count
-        current = [UInt8(ascii: "!")]
-        countBeforeQuote = nil
-        mode = .bare
       case .systemLine:
         let end = Self.endOfLine(input, position)
         current.append(contentsOf: UnsafeBufferPointer(rebasing: input[position..<end]))
@@ -487,17 +473,9 @@ public struct Tokenizer {
     }
   }
 
-  /// What a `!` would mean at the start of the next word.
-  private var exclamationMarkMeaning: SystemLineRule.Meaning {
-    if words.isEmpty { return .systemLine }
-    guard tail == nil, hereDocuments.isEmpty, hereDocumentOperator == nil else { return .text }
-    return rule.meaning(words)
-  }
-
-  /// True if `byte` begins a second argument after `! `, like `hi` in `time ! echo hi`. The `!` then can't be a word.
-  private func continuesSpacedSystemLine(with byte: UInt8) -> Bool {
-    spacedSystemLineIndex == words.count - 2 && words.last?.origin == .bare && tail == nil
-      && !"|<>&\\".utf8.contains(byte)
+  /// True if a `!` at the start of the next word would give the rest of the line to the system shell.
+  private var mayBeginSystemLine: Bool {
+    words.isEmpty || (tail == nil && hereDocuments.isEmpty && hereDocumentOperator == nil && rule.applies(words))
   }
 
   private var isDiscardingInput: Bool {
@@ -615,7 +593,7 @@ public struct Tokenizer {
     current.removeLast()
     count = current.count
     continuedSystemLine = (ending, count)
-    mode = .systemLine(mustBeAttached: false)
+    mode = .systemLine
     return true
   }
 
@@ -643,7 +621,6 @@ public struct Tokenizer {
   }
 
   mutating func reset() {
-    spacedSystemLineIndex = nil
     continuedSystemLine = nil
     isJoined = false
     words = []

@@ -123,7 +123,7 @@ private struct Parser {
     case "$", #"\z"#: return .anchor(.lineEnd)
     case #"\b"#: return .anchor(.wordBoundary)
     case #"\B"#: return .anchor(.notWordBoundary)
-    // These two anchors also match the literal bracket, because existing scripts may escape it, as in `\</a\>`.
+    // These two anchors also match the literal bracket, which people escape by habit, as in `\</a\>`.
     case #"\<"#: return .alternatives([.anchor(.wordStart), atom])
     case #"\>"#: return .alternatives([.anchor(.wordEnd), atom])
     case "?", "*", "+", #"\x"#: throw RegexTree.Unsupported()

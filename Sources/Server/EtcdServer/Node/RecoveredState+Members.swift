@@ -51,7 +51,7 @@ extension RaftEntry {
     self.index = index
     self.term = term
     // Each member of a new cluster creates these entries itself, so encode them exactly as etcd 3.7 does: with the type
-    // even if it is 0, and without the request ID (field 1). Earlier releases read this form, too.
+    // even if it is 0, and without the request ID (field 1).
     var bytes = ProtobufFields.Value.number(UInt64(change.type.rawValue)).field(2)
     bytes += ProtobufFields.Value.number(change.nodeID).field(3)
     if !change.context.isEmpty { bytes += ProtobufFields.Value.bytes(ArraySlice(change.context)).field(4) }

@@ -8,7 +8,7 @@ import EtcdState
 /// each login twice in a row, so that there is one token that all releases accept:
 ///
 ///     index of the login's entry                            12    13
-///     suffix in etcd 3.4 to 3.5.2, etch 0.2.0 (index)      .12   .13
+///     suffix in etcd 3.4 to 3.5.2 (index)                  .12   .13
 ///     suffix in etcd since 3.5.3 (index - 1)               .11   .12
 ///
 /// In this example, etch issues `.12`, and accepts both `.12` and `.13`.

@@ -30,7 +30,7 @@ package struct ServerFlag: Sendable {
 
   enum Effect: Sendable, Equatable {
     case used
-    /// The flag is accepted so that existing scripts keep working. The log says that it has no effect, and why.
+    /// The flag is accepted so that a command line for etcd works. The log says that it has no effect, and why.
     case ignored(because: String)
     /// etch lacks the feature, so the server refuses to start unless the flag has its default value.
     case refused(because: String, remedy: String)

@@ -28,7 +28,7 @@ extension Diagnosis {
   func show(for invocation: Invocation, withCertificates: Bool = false) throws {
     let console = invocation.console
     let showsNames = invocation.personReadsResults || invocation.showsTypedTables
-    try invocation.show(showsNames ? membersForPerson : members(isForProgram: false).withScriptColumnsOnly)
+    try invocation.show(showsNames ? membersForPerson : members(isForProgram: false))
     console.writeLine("")
     if invocation.personReadsResults {
       // Certificate dates are omitted for an unhealthy cluster, to leave room for the findings.
@@ -79,12 +79,10 @@ extension Diagnosis {
 
   /// The table of members, with one row for each endpoint and for each member that has no endpoint.
   ///
-  /// - Parameter isForProgram: adds the state and the latencies, and allows only Boolean values in `leader`.
+  /// - Parameter isForProgram: adds the revision, the state and the latencies, and allows only Boolean values in `leader`.
   func members(isForProgram: Bool) -> Records {
-    var columns = [
-      "endpoint", "leader", "term", "index", "lag", "size", "quota", "alarms", "version", "name", "revision", "in use",
-    ]
-    if isForProgram { columns += ["state", "learner", "read ms", "write ms"] }
+    var columns = ["endpoint", "leader", "term", "index", "lag", "size", "quota", "alarms", "version", "name"]
+    if isForProgram { columns += ["revision", "in use", "state", "learner", "read ms", "write ms"] }
     let rows = observation.shownProbes.map { probe in
       let fields = fields(of: probe, isForProgram: isForProgram)
       return columns.map { fields[$0, default: .nothing] }
@@ -185,11 +183,5 @@ extension Records {
     self.init(
       ["check", "member", "reason"],
       rows: omissions.map { [.text($0.check.rawValue), $0.member.map { .text($0) } ?? .nothing, .text($0.reason)] })
-  }
-
-  /// The table of members without `name` and the columns after it. Scripts depend on exactly the remaining columns.
-  fileprivate var withScriptColumnsOnly: Records {
-    let end = names.firstIndex(of: "name")!
-    return Records(Array(names[..<end]), rows: rows.map { Array($0[..<end]) })
   }
 }

@@ -2,12 +2,6 @@ import ShellCore
 import ShellLanguage
 
 extension Command {
-  /// The commands that an alias may override, so that aliases defined before these commands existed keep working.
-  private static let replaceable = [
-    "assert", "browse", "clear", "compact", "completion", "completions", "downgrade", "every", "hashkv", "health",
-    "keys", "let", "members", "migrate", "monitor", "options", "undo",
-  ]
-
   static let alias = Command(
     "alias", group: .session, summary: "Defines a short name for a command, or lists the aliases",
     parameters: [
@@ -40,7 +34,7 @@ extension Command {
       return show(name.text, expansion)
     }
     func isCommand(_ text: String) -> Bool { session.table.firstWords.contains(text) || session.table[text] != nil }
-    if isCommand(name.text), !replaceable.contains(name.text) {
+    if isCommand(name.text) {
       throw ShellError("\(name.shown) is already a command", remedy: "choose another name", at: name)
     }
     // Expanded right away, so that no alias can refer to itself.

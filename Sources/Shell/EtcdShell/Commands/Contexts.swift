@@ -44,15 +44,12 @@ extension Command {
     let session = invocation.session
     let contexts = try session.contexts()
     guard let word = options.context else {
-      // Only a person gets the extra column, because scripts may rely on the number of columns.
-      let showsReadOnly = invocation.personReadsResults || invocation.showsTypedTables
-      var records = Records(["context", "endpoints", "user"] + (showsReadOnly ? ["read-only"] : []))
+      var records = Records(["context", "endpoints", "user", "read-only"])
       for (name, context) in contexts.known.sorted(by: { $0.key < $1.key }) {
-        var row: [Records.Field] = [
+        records.rows.append([
           .text(name), .text(context.endpointsText), context.user.map { .text($0) } ?? .nothing,
-        ]
-        if showsReadOnly { row.append(context.readOnlyContext == nil ? .nothing : .flag(true)) }
-        records.rows.append(row)
+          context.readOnlyContext == nil ? .nothing : .flag(true),
+        ])
       }
       try invocation.show(records)
       for failure in contexts.failures { invocation.console.writeErrorLine(failure.inOwnWords.text()) }

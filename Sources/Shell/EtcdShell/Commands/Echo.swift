@@ -9,16 +9,13 @@ extension Command {
     parameters: [Parameter("word", .text, optional: true, repeated: true)], examples: ["echo done"], syntax: .literal
   ) { invocation in
     let line = Array(invocation.words.map(\.bytes).joined(separator: [UInt8(ascii: " ")])) + [UInt8(ascii: "\n")]
-    // A program that drives a script may echo a marker to find the end of a command's output. So a script's `echo`
-    // stays plain text even with JSON output, unless it has a -w flag or `:set frames on` makes markers needless.
-    let session = invocation.session
-    let mayBeMarker =
-      session.mode == .script && !session.settings.showsFrames && !invocation.isGiven(GlobalFlags.format)
-    if invocation.printsFields, !mayBeMarker { return invocation.report(["text": .key(Data(line.dropLast()))]) {} }
+    if invocation.printsFields { return invocation.report(["text": .key(Data(line.dropLast()))]) {} }
     // Pass a script's own escape sequences through, but escape those from variables, which may hold a server's data.
     let hasUntrustedControls =
       invocation.console.isTerminal
-      && session.variables.values.contains { _, value in value.escapingControls != value && line.contains(value) }
+      && invocation.session.variables.values.contains { _, value in
+        value.escapingControls != value && line.contains(value)
+      }
     if hasUntrustedControls { invocation.console.write(line) } else { invocation.console.writeRaw(line) }
   }
 }

@@ -20,7 +20,7 @@ extension ChangeSet.Sample {
 }
 
 extension ChangeSet.Summary {
-  /// Prints the first keys of each kind of change. Scripts depend on this format.
+  /// Prints the first keys of each kind of change.
   func announceFirstKeys(by invocation: Invocation) {
     for kind in KeyChange.Kind.allCases {
       func announce(_ text: String, _ fields: Record) {

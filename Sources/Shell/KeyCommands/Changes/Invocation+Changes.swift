@@ -19,8 +19,8 @@ extension Invocation {
     personReadsResults && format == .simple && !isHex && !flags[WholeValues.flag]
   }
 
-  /// Quotes a key for a list of changes: readably for a person, and in a stable format for scripts.
-  func label(ofKey key: Data) -> String { personReadsMessages ? Quoting.name(key, isKey: true) : Quoting.quoted(key) }
+  /// Quotes a key for a list of changes.
+  func label(ofKey key: Data) -> String { Quoting.name(key, isKey: true) }
 
   /// Formats a change as one or more lines, starting with `head` and ending with `tail`. Both may contain colours.
   func lines(of change: KeyChange, after head: String, before tail: String = "") -> [String] {

@@ -102,18 +102,11 @@ extension PeekedFile {
 
 extension Invocation {
   /// The keys that some names select. Wildcards are literal if they come from the current directory or a variable.
-  func selection(of names: ArraySlice<Word>) throws(ShellError) -> KeySelection {
+  func selection(of names: ArraySlice<Word>) -> KeySelection {
     func isWildcard(_ byte: UInt8) -> Bool { "*?[\\".utf8.contains(byte) }
     return KeySelection(
-      try names.map { name throws(ShellError) -> [UInt8] in
+      names.map { name -> [UInt8] in
         var literalRanges = name.valueParts
-        // For compatibility with existing scripts, a name that is just one variable is still a pattern.
-        if name.isOneVariable {
-          let variableRange = literalRanges.removeFirst()
-          if name.bytes[variableRange].contains(where: isWildcard) {
-            try warn("\(name.shown) comes from a variable, but is treated as a wildcard pattern")
-          }
-        }
         if name.bytes.starts(with: viewpoint.directory) { literalRanges.append(viewpoint.directory.indices) }
         return name.bytes.enumerated().flatMap { index, byte in
           isWildcard(byte) && literalRanges.contains { $0.contains(index) } ? [UInt8(ascii: "\\"), byte] : [byte]

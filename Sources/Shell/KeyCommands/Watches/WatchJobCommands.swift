@@ -81,9 +81,9 @@ private struct UnwatchOptions: CommandOptions {
 }
 
 extension Invocation {
-  /// The " to run PROGRAM" suffix of a background job's title, which tells similar jobs apart. Empty for scripts.
+  /// The " to run PROGRAM" suffix of a background job's title, which tells similar jobs apart.
   func jobSuffix(running program: [String]) -> String {
-    guard personReadsMessages, isBackground, !program.isEmpty else { return "" }
+    guard isBackground, !program.isEmpty else { return "" }
     return " to run " + program.map { Quoting.quoted(Array($0.utf8)) }.joined(separator: " ").truncated(to: 40)
   }
 }

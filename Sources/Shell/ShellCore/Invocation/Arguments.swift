@@ -17,10 +17,8 @@ package protocol Arguments {
 }
 
 extension Arguments {
-  /// Quotes a key for an error message. Scripts may match the message, so only the prompt uses backslash escapes.
-  package func quoted(_ key: some Collection<UInt8>) -> String {
-    isTypedAtPrompt ? Quoting.name(key) : Quoting.quoted(key)
-  }
+  /// Quotes a key for a message.
+  package func quoted(_ key: some Collection<UInt8>) -> String { Quoting.name(key) }
 
   // MARK: Flags
 

@@ -57,7 +57,7 @@ extension Invocation {
     }
   }
 
-  /// True if no script can depend on the results, which may therefore include extra details.
+  /// True if a person has typed the line and reads its results, which may then include extra details.
   package var personTypesAndReads: Bool { personReadsResults && isTypedAtPrompt }
 
   /// True if etch's own tables have the columns that a typed line gets on the screen, also after a typed `|`.

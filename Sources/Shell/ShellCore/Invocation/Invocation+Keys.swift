@@ -141,7 +141,7 @@ extension Word {
   }
 
   /// True if the whole word is the value of one variable.
-  package var isOneVariable: Bool {
+  var isOneVariable: Bool {
     origin == .variable && valueParts.count == 1 && valueParts[0].upperBound == bytes.count
   }
 }

@@ -6,26 +6,14 @@ extension CommandTable {
 
   /// The rule that makes `!` start a system shell line wherever a command can begin.
   package func systemLineRule(_ settings: Settings = Settings()) -> SystemLineRule {
-    SystemLineRule { [self] words in meaningOfExclamationMark(after: words, settings, nil) }
+    SystemLineRule { [self] words in beginsSystemLine(after: words, settings, nil) }
   }
 
-  fileprivate func meaningOfExclamationMark(after words: [Word], _ settings: Settings, _ variables: Variables?)
-    -> SystemLineRule.Meaning
-  {
+  fileprivate func beginsSystemLine(after words: [Word], _ settings: Settings, _ variables: Variables?) -> Bool {
     guard words.count <= Self.wrapperWordLimit,
       case .command = role(of: [UInt8(ascii: "!")], after: words[...], settings, variables, entersDefinitions: false)
-    else { return .text }
-    return allowsSpaceAfterExclamationMark(after: words) ? .systemLine : .systemLineIfAttached
-  }
-
-  /// True if `!` followed by a space takes the rest of the line, as in `let x = ! ls -l` and `assert --fails ! ls -l`.
-  /// Elsewhere it takes one argument, as in `time ! 'ls -l' > FILE`. Existing scripts rely on both forms.
-  private func allowsSpaceAfterExclamationMark(after words: [Word]) -> Bool {
-    guard let first = words.first, let last = words.last, let wrapper = self[canonicalFirstWord(first.text)] else {
-      return false
-    }
-    if wrapper.syntax == .assignment { return words.dropFirst().count == LineReader.assignmentWordCount }
-    return wrapper.flags.contains { $0.role == .command && last.isKeyword("--\($0.name)") }
+    else { return false }
+    return true
   }
 }
 
@@ -34,10 +22,10 @@ extension Session {
   package var systemLineRule: SystemLineRule {
     // Weak, because the session may own the reader that keeps this rule.
     SystemLineRule { [weak self] words in
-      guard let self else { return .text }
+      guard let self else { return false }
       // Fast path: `!` is text after a command that wraps no other, as in `put KEY !VALUE`.
-      if !hasAliases, table.singleWordCommands[words[0].bytes]?.syntax.takesCommand == false { return .text }
-      return table.meaningOfExclamationMark(after: words, settings, variables)
+      if !hasAliases, table.singleWordCommands[words[0].bytes]?.syntax.takesCommand == false { return false }
+      return table.beginsSystemLine(after: words, settings, variables)
     }
   }
 }

@@ -127,7 +127,7 @@ package struct Runbook: Sendable {
 
   var agreement: BashAgreement { BashAgreement(variables: session.variables) }
 
-  /// The error for a difference from Bash. If the line also has its own error, keeps that message for scripts.
+  /// The error for a difference from Bash. If the line also has its own error, that is the more exact message.
   private func refusal(of line: Line, _ kind: LineKind, for difference: BashAgreement.Difference) -> ShellError {
     var error = ShellError.badArguments("etch cannot run this line as Bash would", at: difference.word)
     switch (kind, line.mistake, line.command) {

@@ -5,8 +5,6 @@ package struct Conventions: Sendable {
 
   // MARK: etch, or etcd's programs
 
-  /// Whether output is formatted differently on a terminal. False for etcdctl, which scripts may run through `ssh -t`.
-  package var adaptsToTerminal: Bool { program == .etch }
   /// Whether to accept arguments that etcdctl doesn't support: `get -w table`, `lease grant 1m`, `--rev -3`.
   package var extendsArguments: Bool { program == .etch }
   package var failsOnMissingKey: Bool { program == .etch }
