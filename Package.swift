@@ -145,7 +145,7 @@ let package = Package(
     layer(
       "Shell",
       .systemLibrary(name: "CEditline"),
-      .target(name: "LineEditing", dependencies: ["Platform", "CEditline"]),
+      .target(name: "LineEditing", dependencies: ["Platform", "DiskIO", "CEditline"]),
       .target(name: "ManualPages"),
       .target(
         name: "ShellLanguage", dependencies: ["Essentials", "GoText", "JSONSyntax", "EtcdAPI", "Platform"]),

@@ -1,3 +1,4 @@
+import DiskIO
 import Platform
 
 /// A history file in libedit's format, shared by several sessions.
@@ -86,8 +87,7 @@ struct HistoryFile {
   private static func lines(in descriptor: Int32) -> [ArraySlice<UInt8>] {
     let start = max(0, lseek(descriptor, 0, SEEK_END) - off_t(SizeLimit.standard.bytes))
     lseek(descriptor, start, SEEK_SET)
-    var bytes: [UInt8] = []
-    while let chunk = SystemCalls.read(from: descriptor), !chunk.isEmpty { bytes += chunk }
+    var bytes = SystemCalls.rest(of: descriptor, stoppingBeyond: .standard) ?? []
     if start > 0 { bytes.trimPrefix { $0 != newline } }  // The first line may be partial.
     return bytes[..<(bytes.lastIndex(of: newline) ?? 0)].split(separator: newline)
       .filter { !$0.elementsEqual(HistoryText.header.utf8) }
@@ -97,19 +97,12 @@ struct HistoryFile {
   private mutating func trim(_ descriptor: Int32) throws(Failure) {
     let kept = Self.lines(in: descriptor).suffix(limit)
     let text = ([HistoryText.header] + kept.map { String(decoding: $0, as: UTF8.self) }).joined(separator: "\n") + "\n"
-
-    let temporary = path + ".\(getpid()).new"
-    unlink(temporary)
-    let replacement = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-    guard replacement >= 0 else { throw failure() }
-    defer { close(replacement) }
-    // Keep the file's owner, because under sudo this may be another user's history.
-    var status = stat()
-    if fstat(descriptor, &status) == 0 { _ = fchown(replacement, status.st_uid, status.st_gid) }
-    guard SystemCalls.write(text, to: replacement), fsync(replacement) == 0, rename(temporary, path) == 0 else {
-      let failure = failure()
-      unlink(temporary)
-      throw failure
+    do throws(DiskError) {
+      let replacement = try AtomicFile(path)
+      try replacement.append(Array(text.utf8))
+      try replacement.commit()
+    } catch {
+      throw Failure(message: "\(path): \(error.systemText)")
     }
     count = kept.count
   }

@@ -13,26 +13,16 @@ struct JSONFiller {
 
   /// Returns the bytes that replace the variable `name` at the current position.
   func replacement(for value: [UInt8], of name: String, in word: Word) throws(ShellError) -> [UInt8] {
-    guard String(validating: value, as: UTF8.self) != nil else {
+    guard let text = String(validating: value, as: UTF8.self) else {
       throw .badArguments("$\(name) cannot be inserted into JSON because its value is not valid UTF-8", at: word)
     }
-    if nesting.isInString { return value.flatMap(Self.escaped) }
+    if nesting.isInString { return Array(GoValue.readableJSON(text).utf8.dropFirst().dropLast()) }
     guard (try? JSONScanner.singleValue(value[...])) != nil else {
       throw .badArguments(
         "the value of $\(name) is not valid JSON", remedy: "to insert the value as a JSON string, write \"$\(name)\"",
         at: word)
     }
     return value
-  }
-
-  private static func escaped(_ byte: UInt8) -> [UInt8] {
-    switch byte {
-    case UInt8(ascii: "\""), UInt8(ascii: "\\"): [UInt8(ascii: "\\"), byte]
-    case UInt8(ascii: "\n"): Array("\\n".utf8)
-    case UInt8(ascii: "\t"): Array("\\t".utf8)
-    case ..<0x20: Array("\\u\(byte.hexadecimal(digits: 4))".utf8)
-    default: [byte]
-    }
   }
 }
 

@@ -7,7 +7,7 @@ public struct Quotes: Sendable {
   /// Go's JSON.
   static let goJSON = Quotes { String(validating: $0, as: UTF8.self).map(GoValue.json) }
   /// JSON without Go's escapes for HTML.
-  public static let json = Quotes { String(validating: $0, as: UTF8.self).map(Document.jsonString) }
+  public static let json = Quotes { String(validating: $0, as: UTF8.self).map(GoValue.readableJSON) }
   /// Go's `%q`.
   static let go = Quotes { GoValue.quoted($0) }
 

@@ -1,3 +1,4 @@
+import GoText
 import Documents
 
 /// A field that differs between two documents.
@@ -83,7 +84,7 @@ package struct FieldChange {
       switch step {
       case .member(let member):
         let isPlain = !member.isEmpty && !member.contains(where: ". [\"".contains)
-        name += (name.isEmpty ? "" : ".") + (isPlain ? member : Document.jsonString(member))
+        name += (name.isEmpty ? "" : ".") + (isPlain ? member : GoValue.readableJSON(member))
       case .item(let item): name += "[\(item)]"
       }
     }

@@ -69,19 +69,9 @@ public struct PosixDisk: Disk {
 
   /// The sorted names in a directory. `isKnownFile` is true for regular files, if the file system reports types.
   public func entries(in path: String) throws(DiskError) -> [(name: String, isKnownFile: Bool)] {
-    guard let folder = opendir(path) else { throw DiskError(.list, path, errno: errno) }
-    defer { closedir(folder) }
-    var entries: [(name: String, isKnownFile: Bool)] = []
-    while true {
-      errno = 0
-      guard let entry = readdir(folder) else { break }
-      let name = withUnsafePointer(to: &entry.pointee.d_name) {
-        $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-      }
-      if name != "." && name != ".." { entries.append((name, Int(entry.pointee.d_type) == Int(DT_REG))) }
-    }
-    guard errno == 0 else { throw DiskError(.list, path, errno: errno) }
-    return entries.sorted { $0.name < $1.name }
+    guard let entries = SystemCalls.entries(in: path) else { throw DiskError(.list, path, errno: errno) }
+    return entries.map { (name: String(decoding: $0.name, as: UTF8.self), isKnownFile: $0.isKnownFile) }
+      .sorted { $0.name < $1.name }
   }
 
   /// The path with its symbolic links resolved; the path itself if nothing exists there.

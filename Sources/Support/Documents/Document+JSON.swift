@@ -40,7 +40,7 @@ extension Document {
   /// The document as JSON on one line. An unquoted YAML scalar becomes a string unless it is a valid JSON literal.
   ///
   /// - Parameter quote: encodes a string as a JSON literal.
-  package func json(quote: (String) -> String = Document.jsonString) throws(Flaw) -> String {
+  package func json(quote: (String) -> String = GoValue.readableJSON) throws(Flaw) -> String {
     func string(_ bytes: [UInt8]) throws(Flaw) -> String {
       guard let text = String(validating: bytes, as: UTF8.self) else {
         throw Flaw("JSON has no form for bytes that are not UTF-8", at: place)
@@ -62,19 +62,6 @@ extension Document {
       }
       return "{" + parts.joined(separator: ",") + "}"
     }
-  }
-
-  /// A JSON string without Go's escapes for HTML, which make URLs hard to read.
-  package static func jsonString(_ text: String) -> String {
-    var result = "\""
-    for scalar in text.unicodeScalars {
-      if scalar < " " || scalar == "\"" || scalar == "\\" {
-        result += GoValue.json(String(scalar)).dropFirst().dropLast()  // Go's escape, without the quotes.
-      } else {
-        result.unicodeScalars.append(scalar)
-      }
-    }
-    return result + "\""
   }
 }
 

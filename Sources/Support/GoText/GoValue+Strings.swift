@@ -44,7 +44,12 @@ extension GoValue {
 
   /// Formats a string like Go's `encoding/json`, which also escapes HTML characters and the two separators that
   /// JavaScript treats as line ends.
-  public static func json(_ text: String) -> String {
+  public static func json(_ text: String) -> String { json(text, escapesHTML: true) }
+
+  /// A JSON string without Go's escapes for HTML, which make URLs hard to read.
+  public static func readableJSON(_ text: String) -> String { json(text, escapesHTML: false) }
+
+  private static func json(_ text: String, escapesHTML: Bool) -> String {
     var result = "\""
     for scalar in text.unicodeScalars {
       switch scalar {
@@ -53,7 +58,9 @@ extension GoValue {
       case "\n": result += "\\n"
       case "\r": result += "\\r"
       case "\t": result += "\\t"
-      case "<", ">", "&", "\u{2028}", "\u{2029}", "\0"..<" ": result += "\\u" + scalar.value.hexadecimal(digits: 4)
+      case "<", ">", "&", "\u{2028}", "\u{2029}":
+        result += escapesHTML ? "\\u" + scalar.value.hexadecimal(digits: 4) : String(scalar)
+      case "\0"..<" ": result += "\\u" + scalar.value.hexadecimal(digits: 4)
       default: result.unicodeScalars.append(scalar)
       }
     }

@@ -1,8 +1,7 @@
 /// The file descriptors that are open in this process; empty if the system doesn't list them.
 public func openDescriptors() -> [Int32] {
-  guard let directory = opendir("/proc/self/fd") ?? opendir("/dev/fd") else { return [] }
-  defer { closedir(directory) }
-  return numberedEntries(in: directory).filter { $0 != dirfd(directory) }
+  let listed = SystemCalls.numberedEntries(in: "/proc/self/fd") ?? SystemCalls.numberedEntries(in: "/dev/fd") ?? []
+  return listed.filter { fcntl($0, F_GETFD) >= 0 }  // The list has the descriptor through which it was read.
 }
 
 /// Throws unless this many more descriptors can be opened. Use it before a library that crashes if it can't open them.
@@ -14,22 +13,4 @@ public func requireDescriptors(_ count: Int) throws(ResourceShortage) {
     if descriptor < 0, errno == EMFILE { throw ResourceShortage("cannot open a file descriptor", code: EMFILE) }
     if descriptor >= 0 { opened.append(descriptor) }
   }
-}
-
-#if canImport(Darwin)
-  typealias DirectoryStream = UnsafeMutablePointer<DIR>
-#else
-  typealias DirectoryStream = OpaquePointer
-#endif
-
-/// The entries whose names are numbers, such as descriptors or process IDs.
-func numberedEntries(in directory: DirectoryStream) -> [Int32] {
-  var numbers: [Int32] = []
-  while let entry = readdir(directory) {
-    let name = withUnsafePointer(to: &entry.pointee.d_name) {
-      String(cString: UnsafeRawPointer($0).assumingMemoryBound(to: CChar.self))
-    }
-    if let number = Int32(name) { numbers.append(number) }
-  }
-  return numbers
 }

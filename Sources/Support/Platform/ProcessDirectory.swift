@@ -77,11 +77,7 @@ public struct ProcessDirectory: Sendable {
       isDeleted: isDeleted)
   }
 
-  private static func numbers(in path: String) -> [Int32] {
-    guard let directory = opendir(path) else { return [] }
-    defer { closedir(directory) }
-    return numberedEntries(in: directory)
-  }
+  private static func numbers(in path: String) -> [Int32] { SystemCalls.numberedEntries(in: path) ?? [] }
 }
 
 extension ProcessDirectory {

@@ -51,17 +51,47 @@ public enum SystemCalls {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     if descriptor < 0 { return nil }
     defer { close(descriptor) }
+    guard let bytes = rest(of: descriptor, stoppingBeyond: limit) else { return nil }
+    guard bytes.count <= limit.bytes else {
+      errno = EFBIG
+      return nil
+    }
+    return bytes
+  }
+
+  /// Reads an open file to its end, or until more than `limit` has been read. Returns nil if that fails.
+  public static func rest(of descriptor: Int32, stoppingBeyond limit: SizeLimit) -> [UInt8]? {
     var bytes: [UInt8] = []
     var chunk = [UInt8](repeating: 0, count: 65536)
-    while true {
+    while bytes.count <= limit.bytes {
       let count = systemRead(descriptor, &chunk, chunk.count)
-      if count == 0 { return bytes }
-      guard bytes.count + count <= limit.bytes else {
-        errno = EFBIG
-        return nil
-      }
+      if count == 0 { break }
       if count > 0 { bytes += chunk[..<count] } else if errno != EINTR { return nil }
     }
+    return bytes
+  }
+
+  /// The entries of a directory in no particular order, without `.` and `..`. Returns nil if it can't be read; `errno`
+  /// has the reason. `isKnownFile` is true for regular files, if the file system reports types.
+  public static func entries(in path: String) -> [(name: [UInt8], isKnownFile: Bool)]? {
+    guard let directory = opendir(path) else { return nil }
+    defer { closedir(directory) }
+    var entries: [(name: [UInt8], isKnownFile: Bool)] = []
+    while true {
+      errno = 0
+      guard let entry = readdir(directory) else { return errno == 0 ? entries : nil }
+      let name = withUnsafePointer(to: &entry.pointee.d_name) { start in
+        let length = strlen(UnsafeRawPointer(start).assumingMemoryBound(to: CChar.self))
+        return [UInt8](UnsafeRawBufferPointer(start: start, count: Int(length)))
+      }
+      if name.elementsEqual(".".utf8) || name.elementsEqual("..".utf8) { continue }
+      entries.append((name, Int(entry.pointee.d_type) == Int(DT_REG)))
+    }
+  }
+
+  /// The entries whose names are numbers, such as descriptors or process IDs.
+  static func numberedEntries(in path: String) -> [Int32]? {
+    entries(in: path)?.compactMap { Int32(String(decoding: $0.name, as: UTF8.self)) }
   }
 
   public static func errorText(_ code: Int32 = errno) -> String { String(cString: strerror(code)) }

@@ -19,7 +19,7 @@ struct QuotesTests {
       let bytes = (0..<Int.random(in: 0...6, using: &random)).flatMap { _ in pieces.randomElement(using: &random)! }
       let text = String(validating: bytes, as: UTF8.self)
       let forms: [(Quotes, String?)] = [
-        (.goJSON, text.map(GoValue.json)), (.json, text.map(Document.jsonString)), (.go, GoValue.quoted(bytes)),
+        (.goJSON, text.map(GoValue.json)), (.json, text.map(GoValue.readableJSON)), (.go, GoValue.quoted(bytes)),
       ]
       for (quotes, expected) in forms {
         var out = ByteWriter()

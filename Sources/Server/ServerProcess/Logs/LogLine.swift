@@ -135,19 +135,5 @@ struct JSONLine {
     }
   }
 
-  private mutating func string(_ text: String) {
-    bytes.append(UInt8(ascii: "\""))
-    for byte in text.utf8 {
-      switch byte {
-      case UInt8(ascii: "\""): plain("\\\"")
-      case UInt8(ascii: "\\"): plain("\\\\")
-      case UInt8(ascii: "\n"): plain("\\n")
-      case UInt8(ascii: "\r"): plain("\\r")
-      case UInt8(ascii: "\t"): plain("\\t")
-      case ..<0x20, 0x7f: plain("\\u" + byte.hexadecimal(digits: 4))
-      default: bytes.append(byte)
-      }
-    }
-    bytes.append(UInt8(ascii: "\""))
-  }
+  private mutating func string(_ text: String) { plain(GoValue.readableJSON(text)) }
 }

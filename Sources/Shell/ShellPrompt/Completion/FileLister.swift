@@ -10,20 +10,11 @@ enum FileLister {
     let namePrefix = typed[parent.count...]
     let expanded = HomePath.expanded(parent)
     let path = parent.isEmpty ? "." : String(decoding: expanded, as: UTF8.self)
-    guard let directory = opendir(path) else { return .init() }
-    defer { closedir(directory) }
-    var names: [[UInt8]] = []
-    while let entry = readdir(directory) {
-      let name = withUnsafePointer(to: &entry.pointee.d_name) { pointer in
-        let length = strlen(UnsafeRawPointer(pointer).assumingMemoryBound(to: CChar.self))
-        return [UInt8](UnsafeRawBufferPointer(start: UnsafeRawPointer(pointer), count: Int(length)))
-      }
-      if name == [UInt8(ascii: ".")] || name == Array("..".utf8) { continue }
-      let isHidden = name.first == UInt8(ascii: ".")
-      if isHidden, namePrefix.first != UInt8(ascii: ".") { continue }
-      names.append(name)
+    let dot = UInt8(ascii: ".")
+    let visible = (SystemCalls.entries(in: path) ?? []).map(\.name).filter {
+      $0.first != dot || namePrefix.first == dot
     }
-    names = NameMatcher.best(of: names, for: namePrefix) { $0 }
+    let names = NameMatcher.best(of: visible, for: namePrefix) { $0 }
     let hasMore = names.count > KeyLister.limit
     let words = names.prefix(KeyLister.limit).sorted { $0.lexicographicallyPrecedes($1) }.map { name in
       let isDirectory = Self.isDirectory(String(decoding: expanded + name, as: UTF8.self))

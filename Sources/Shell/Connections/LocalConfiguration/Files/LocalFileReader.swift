@@ -26,15 +26,13 @@ struct LocalFileReader: HostFileReader {
     var status = stat()
     guard stat(path, &status) == 0 else { return failure(errno) }
     guard status.st_mode & S_IFMT == S_IFREG else { return .special }
-    guard let stream = fopen(path, "re") else { return failure(errno) }
-    defer { fclose(stream) }
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+    guard descriptor >= 0 else { return failure(errno) }
+    defer { close(descriptor) }
     // The permissions must be those of the open file, because the path may lead to another file by now.
-    guard fstat(fileno(stream), &status) == 0 else { return failure(errno) }
-    let capacity = HostFile.sizeLimit.bytes + 1
-    let bytes = [UInt8](unsafeUninitializedCapacity: capacity) { buffer, count in
-      count = Int(fread(buffer.baseAddress!, 1, .init(capacity), stream))
-    }
-    guard ferror(stream) == 0 else { return failure(errno) }
+    guard fstat(descriptor, &status) == 0,
+      let bytes = SystemCalls.rest(of: descriptor, stoppingBeyond: HostFile.sizeLimit)
+    else { return failure(errno) }
     var readers = [userName(geteuid())]
     if let sudoUser = getenv("SUDO_USER") { readers.append(String(cString: sudoUser)) }
     let permissions = HostFile.Permissions(
