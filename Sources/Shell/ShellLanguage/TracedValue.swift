@@ -14,8 +14,8 @@ package enum SecretEvidence: Comparable, Sendable {
   /// The user has put the value into a variable for a credential, such as `DB_PASSWORD`.
   case variable
 
-  /// True if the evidence follows a value to other keys and variables. Appearance doesn't: commit hashes and IDs have
-  /// it too, and it can be judged again wherever the value goes.
+  /// True if the evidence follows a value into the texts that are built from it. Appearance doesn't, because commit
+  /// hashes and IDs have it too.
   package var isCarried: Bool { self > .appearance }
 }
 
@@ -39,6 +39,11 @@ package struct TracedValue: Sendable, Equatable {
   }
 
   package var isSecret: Bool { evidence.isCarried && !bytes.isEmpty }
+
+  /// Whether a text that was built from this value is secret. An exact copy is as hidden as the value, for any reason.
+  package func isSecret(in text: some Collection<UInt8>) -> Bool {
+    isSecret || (evidence != .none && !bytes.isEmpty && bytes.elementsEqual(text))
+  }
 
   /// True if the value stands in the place of a secret, as when a CI system passes an unset password.
   package var isEmptySecret: Bool { evidence != .none && bytes.isEmpty }

@@ -68,7 +68,7 @@ public struct Word: Sendable, Equatable {
     set { unboxedMarks.variableName = newValue }
   }
 
-  public var hasSecretVariable: Bool { tracedValues.contains(where: \.isSecret) }
+  public var hasSecretVariable: Bool { tracedValues.contains { $0.isSecret(in: bytes) } }
 
   /// For each typed wildcard or `@`, whether it was outside quotes. If nil, ``isBare`` applies to all of them.
   var bareSymbols: [Bool]? {

@@ -57,10 +57,12 @@ struct ScriptCheck {
     while true {
       var isEtcdctlLine = false
       var line: Line?
+      var lastInputLine = 0
       do {
         guard let statement = try await reader.nextStatement() else { return status }
         let (command, kind) = runbook.read(statement)
         line = command
+        lastInputLine = reader.lineNumber
         isEtcdctlLine = kind.isForEtcdctl
         guard try await runbook.admit(command, of: kind) else { continue }
         do {
@@ -79,6 +81,7 @@ struct ScriptCheck {
         let column = error.column ?? statement?.words.first?.column ?? 1
         let text = session.describe(error, isEtcdctlLine: isEtcdctlLine)
         console.writeErrorLine("\(reader.name):\(row):\(column): \(text)")
+        if let line { await session.skipPassword(after: line, lastInputLine: lastInputLine) }
         // Stop after a read error, which would otherwise repeat forever.
         if statement == nil, error.status == ExitStatus.io { return status }
       }

@@ -114,8 +114,8 @@ struct ScriptPreflight {
     defer { session.imitate(line) }
     // Stop without an error if the placeholder for a `let` result may be what makes the line invalid.
     if usesResults, case .failure(let error) = line.command, !line.failsForAnyValues(with: error) { return stop() }
-    guard try await runbook.admit(line, of: kind) else { return }
     do {
+      guard try await runbook.admit(line, of: kind) else { return }
       let parsed = try line.validCommand()
       try Guards(of: session).checkForm(of: parsed, isCaptured: false)
       if !usesResults, isPastedClientLine || isAtTopLevel { try checkOptions(of: parsed) }

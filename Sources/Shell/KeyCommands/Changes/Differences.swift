@@ -17,7 +17,7 @@ final class Differences: Sendable {
 
   init(_ invocation: Invocation, isDryRun: Bool = false) {
     self.invocation = invocation
-    hidesSecrets = isDryRun || invocation.flags[DryRun.flag]
+    hidesSecrets = (isDryRun || invocation.flags[DryRun.flag]) && !invocation.isOutputStored
     // At the prompt, a person also reads the output of `diff … | head`.
     let isPipedToPerson = invocation.typedPipeline != nil && !invocation.isHex
     decodesValues = invocation.decodesValues || (isPipedToPerson && invocation.session.settings.decodesValues)
@@ -45,7 +45,7 @@ final class Differences: Sendable {
 
   func show(_ change: KeyChange, named names: (old: Data, new: Data)) {
     let (old, new) = (change.old?.value, change.new?.value)
-    let evidence = neededEvidence
+    let evidence = invocation.evidenceToHide
     // Read the policy anew for each change, because an import records more keys as secret while it runs.
     let secretPolicy = hidesSecrets ? invocation.secretPolicy : SecretPolicy(showsSecrets: true)
     let hidden = secretPolicy.hiddenSides(from: old, to: new, named: change.key, on: evidence)
@@ -80,12 +80,6 @@ final class Differences: Sendable {
       write(LineDifference.lines(from: oldText, to: nil), isMasked: hidden.old)
       write(LineDifference.lines(from: nil, to: newText), isMasked: hidden.new)
     }
-  }
-
-  /// How certain it must be that a value is secret before it is masked. From weak to strong: it looks like a secret
-  /// (for a person), contains a random token (for other text), or has a credential's name (for JSON).
-  private var neededEvidence: SecretEvidence {
-    if invocation.personTypesAndReads { .appearance } else if invocation.printsFields { .name } else { .token }
   }
 
   private func write(_ lines: [LineDifference.Line], isMasked: Bool = false) {

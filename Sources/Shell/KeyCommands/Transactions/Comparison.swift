@@ -122,7 +122,7 @@ package struct Comparison {
     return switch compare.target {
     case .value where policy.hidesInError(kv.value, named: compare.key): ("\(valueTarget)(\(key))", Secrets.mask)
     case .value where kv.value.count > 200: ("\(valueTarget)(\(key))", Quoting.shown(Array(kv.value)))  // Truncated.
-    case .value: ("\(valueTarget)(\(key))", Quoting.quoted(kv.value))
+    case .value: ("\(valueTarget)(\(key))", Quoting.quoted(policy.abbreviatedInError(kv.value, named: compare.key)))
     case .create: ("create(\(key))", "\(kv.createRevision)")
     case .mod: ("mod(\(key))", "\(kv.modRevision)")
     case .lease: ("lease(\(key))", leaseText(kv.lease))

@@ -210,7 +210,7 @@ struct TransactionReader {
         elements.append(try await parse(line, self))
         needsReplacement = false
       } catch {
-        var error = ShellError(any: error)
+        var error = withoutSecrets(ShellError(any: error), in: line)
         error.status = ExitStatus.invalidInput
         error.line = input.lineNumber
         error.column = error.column ?? 1
@@ -230,6 +230,15 @@ struct TransactionReader {
         invocation.console.writeErrorLine("Error: \(text)\ntry again, or press Ctrl-C:")
       }
     }
+  }
+
+  /// Drops the quoted line from an error if it has a secret. A line that can't be parsed can't be masked in part.
+  private func withoutSecrets(_ error: ShellError, in line: [UInt8]) -> ShellError {
+    let text = String(decoding: line.trimmed, as: UTF8.self)
+    var finder = invocation.session.secretFinder
+    finder.showsValues = invocation.showsSecrets
+    guard invocation.session.program == .etch, finder.holdsSecret("txn \(text)") else { return error }
+    return error.rewording { $0.replacing(": \(text)", with: "") }
   }
 
   func comparison(_ line: [UInt8]) throws(ShellError) -> Compare {

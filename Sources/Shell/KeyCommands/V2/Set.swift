@@ -55,7 +55,7 @@ extension Command {
     parameters: [Parameter("key", .key, .changes).repeatedAtPrompt],
     flags: Flag.list(isRecursive, withValue, withIndex) + Plan.deletionFlags,
     details: """
-      Prints the deleted value. Fails with error 100 and exit status 4 if the key is missing.
+      Prints the deleted value, unless it is a secret. Fails with error 100 and exit status 4 if the key is missing.
 
       At the prompt, you can specify several names. rm then lists the keys and asks for confirmation.
       """,
@@ -150,20 +150,25 @@ private struct V2Writer {
     case .done(let response):
       try await invocation.show(.put(response)) {
         invocation.willPrint(variables: variables)
-        let usesCredentialVariable = variables.contains { $0.isSecret && $0.evidence == .variable }
-        try await invocation.show(echo(of: request.value, at: request.key, isSecret: usesCredentialVariable))
+        try await invocation.show(echo(of: request.value, at: request.key))
       }
     case .refused(let current, let revision):
-      throw condition!.failure(of: request.key, current, under: invocation.secretPolicy).error(
+      throw condition!.failure(of: request.key, current, in: invocation).error(
         at: revision, word: keyWord)
     }
   }
 
-  /// The written or deleted value, as etcdctl v2 prints it. Scripts rely on it, so it is masked only if `isSecret`.
-  private func echo(of value: Data, at key: Data, isSecret: Bool) -> CommandOutput {
+  /// The written or deleted value, as etcdctl v2 prints it.
+  private func echo(of value: Data, at key: Data) -> CommandOutput {
     invocation.willPrint([KeyValue(key, value)])
-    let isHidden = isSecret && !value.isEmpty && !invocation.showsSecrets && !invocation.console.isRedirected
-    return .range(.with { $0.kvs = [.with { $0.value = isHidden ? Data(Secrets.mask.utf8) : value }] }, valueOnly: true)
+    let shown = hides(value, at: key) ? Data(Secrets.mask.utf8) : value
+    return .range(.with { $0.kvs = [.with { $0.value = shown }] }, valueOnly: true)
+  }
+
+  /// A secret is hidden, since the user asked only for a change. A pipe or a file was asked for the value itself.
+  private func hides(_ value: Data, at key: Data) -> Bool {
+    invocation.audience != .etcdctl && !invocation.console.isRedirected
+      && invocation.secretPolicy.hides(value, named: key, on: invocation.evidenceToHide)
   }
 
   func remove(_ key: Data, when condition: WriteCondition) async throws {
@@ -179,24 +184,21 @@ private struct V2Writer {
     switch try await invocation.etcd.delete(key, when: condition) {
     case .done(let response):
       try await invocation.show(.deleteRange(response)) {
-        if invocation.personTypesAndReads,
-          response.prevKvs.contains(where: { invocation.secretPolicy.hides($0.value, named: key) })
-        {
-          return invocation.console.writeLine("deleted \(Quoting.name(key, isKey: true))")
+        var heading = "PrevNode.Value: "
+        if invocation.personReadsResults {
+          let deletion = "deleted \(Quoting.name(key, isKey: true))"
+          let isHidden = response.prevKvs.contains { hides($0.value, at: key) }
+          if isHidden { return invocation.console.writeLine(deletion) }
+          heading = "\(deletion); its value was: "
         }
-        invocation.console.write(
-          invocation.personReadsResults
-            ? "deleted \(Quoting.name(key, isKey: true)); its value was: " : "PrevNode.Value: "
-        )
-        for kv in response.prevKvs {
-          try await invocation.show(echo(of: kv.value, at: key, isSecret: invocation.hasCredentialVariable(at: key)))
-        }
+        invocation.console.write(heading)
+        for kv in response.prevKvs { try await invocation.show(echo(of: kv.value, at: key)) }
       }
     case .refused(let current, let revision):
       if current == nil, try await !invocation.etcd.isDirectoryEmpty(key) {
         throw Removal.directoryError(key, at: revision, word: keyWord)
       }
-      throw condition.failure(of: key, current, under: invocation.secretPolicy).error(at: revision, word: keyWord)
+      throw condition.failure(of: key, current, in: invocation).error(at: revision, word: keyWord)
     }
   }
 
@@ -229,14 +231,18 @@ private struct V2Writer {
 
 extension WriteCondition {
   /// The error for a condition that doesn't hold.
-  fileprivate func failure(of key: Data, _ current: KeyValue?, under policy: SecretPolicy) -> V2Error {
-    switch (self, current) {
+  fileprivate func failure(of key: Data, _ current: KeyValue?, in invocation: Invocation) -> V2Error {
+    let policy = invocation.secretPolicy
+    func shown(_ value: Data) -> Data {
+      invocation.audience == .etcdctl ? value : policy.abbreviatedInError(value, named: key)
+    }
+    return switch (self, current) {
     case (.modified(0), _): .keyAlreadyExists(key)
     case (.exists, _), (_, nil): .keyNotFound(key)
     case (.modified(let revision), let kv?): .revisionDiffers(key, expected: revision, actual: kv.modRevision)
     case (.value(let value), let kv?):
       .valueDiffers(
-        key, expected: value, actual: kv.value,
+        key, expected: shown(value), actual: shown(kv.value),
         isSecret: [value, kv.value].contains { policy.hidesInError($0, named: key) })
     }
   }

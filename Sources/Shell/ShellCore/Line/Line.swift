@@ -116,7 +116,9 @@ package struct Line: Sendable {
     let hasShowSecretsFlag = words.prefix { $0.text != "--" }.contains {
       $0.looksLikeFlag && $0.text == "--\(GlobalFlags.showSecrets.flag.name)"
     }
-    let mask = SecretMask(words, table: session.table, showsValues: hasShowSecretsFlag || session.settings.showsSecrets)
+    let mask = SecretMask(
+      words, table: session.table, showsValues: hasShowSecretsFlag || session.settings.showsSecrets,
+      loginPassword: session.connection.password)
     return mask.applied(to: error)
   }
 }

@@ -34,7 +34,7 @@ extension Runbook {
     switch kind {
     case .own, .compound:
       if let error = line.usageError, let explained = explaining(error, ifMeantForBash: line) {
-        throw line.masked(explained, in: session)
+        throw explained
       }
       if let refusal = refusal(ofBashCommandIn: line) {
         if isShellScript { throw refusal }

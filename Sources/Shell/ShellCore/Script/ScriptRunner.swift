@@ -47,6 +47,7 @@ package struct ScriptRunner {
     /// True after a refused line that ends with `&&`, `||` or `|`.
     var skipsNextLine = false
     var isInEtcdctlLine = false
+    var hasLineFailed = false
   }
 
   /// - Returns: the status of the first failure, or success.
@@ -98,15 +99,22 @@ package struct ScriptRunner {
     outcome.isInEtcdctlLine = kind.isForEtcdctl
     defer { outcome.isInEtcdctlLine = false }
     let isContinued = interpreter == nil && line.endsInOperator
+    let lastInputLine = reader.lineNumber
     do {
       if interpreter == nil, try await !runbook.admit(line, of: kind) { return end(statement, with: nil, &outcome) }
     } catch {
       outcome.skipsNextLine = isContinued
       if !isStartupFile { session.recordFailure(of: line) }
-      return end(statement, with: explained(error), &outcome)
+      end(statement, with: line.masked(explained(error), in: session), &outcome)
+      if !outcome.isOver { await session.skipPassword(after: line, lastInputLine: lastInputLine) }
+      return
     }
     if case .failure = line.command { outcome.skipsNextLine = isContinued }
+    outcome.hasLineFailed = false
     try await run(line, pasted: kind.pasted, &outcome)
+    if !outcome.isOver, outcome.hasLineFailed || session.settings.writes.isDryRun {
+      await session.skipPassword(after: line, lastInputLine: lastInputLine)
+    }
   }
 
   /// Skips a statement that continues a refused line, as after a trailing `&&`.
@@ -177,7 +185,7 @@ package struct ScriptRunner {
           try await printResult()
           end(statement, with: nil, &outcome)
         } catch {
-          end(statement, with: explained(error), &outcome)
+          end(statement, with: line.masked(explained(error), in: session), &outcome)
         }
       }
     }
@@ -237,7 +245,8 @@ package struct ScriptRunner {
       {
         error = reviewer.advising(lineError, about: statement, in: session)
       }
-      end(statement, with: explained(error), &outcome)
+      outcome.hasLineFailed = true
+      end(statement, with: line.masked(explained(error), in: session), &outcome)
     }
   }
 

@@ -14,7 +14,10 @@ extension Invocation {
 
   /// Records that the word, which may contain variables, is written to `key`.
   package func traceWrite(of word: Word, to key: Data) {
-    if let name = word.variableName, Secrets.isSecretByName(word.data, at: key) {
+    // A directory such as `/secrets/` also has ordinary settings, so only the key's own name says what the variable is.
+    if let name = word.variableName, let ownName = key.split(separator: UInt8(ascii: "/")).last,
+      Secrets.isSecretByName(word.data, at: Data(ownName))
+    {
       session.changeVariables { $0.hide(name) }
     }
     if !word.tracedValues.isEmpty { traceWrite(of: word.data, to: key, from: word.tracedValues) }
@@ -44,7 +47,7 @@ extension Invocation {
       value.elementsEqual(variable.bytes) && Secrets.evidence(for: value, named: key) >= variable.evidence
         && !variable.sourceKeys.isEmpty && variable.sourceKeys.allSatisfy { Secrets.areJudgedAlike($0, key) }
     }
-    let secrets = variables.filter { $0.isSecret && !isRecognisedAnyway($0) }
+    let secrets = variables.filter { $0.isSecret(in: value) && !isRecognisedAnyway($0) }
     if let evidence = secrets.map(\.evidence).max() {
       session.script.changeSecretMarks { $0.mark(Array(key), on: evidence, containing: secrets) }
     }
@@ -101,12 +104,16 @@ package struct RenamingTrace {
       invocation.hide(Array(oldName), ifCopyIsSecret: value, at: key)
     }
     if count <= Self.keysMax {
-      evidence = max(evidence, Secrets.evidence(for: value, lostByRenaming: oldName, to: key))
+      evidence = max(
+        evidence, Secrets.evidence(for: value, lostByRenaming: oldName, to: key),
+        script[\.secretMarks].evidenceFromFormerNames(for: value, at: oldName))
       let isSecret = invocation.secretPolicy.markedEvidence(for: value, named: oldName) != .none
       invocation.link(key, to: [Array(oldName)], copying: isCopy ? value : nil, isSecret: isSecret)
     } else if count == Self.keysMax + 1 {
       script.changeSecretMarks { $0.link(prefix: Array(target), to: Array(source), isCopy: isCopy) }
     }
-    if evidence.isCarried { script.changeSecretMarks { $0.mark(Array(key), on: evidence) } }
+    if evidence.isCarried || (isCopy && evidence != .none) {
+      script.changeSecretMarks { $0.mark(Array(key), on: evidence) }
+    }
   }
 }

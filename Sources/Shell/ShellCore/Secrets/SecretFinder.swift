@@ -46,6 +46,8 @@ package struct SecretFinder {
   /// True to find only the passwords of logins.
   package var showsValues = false
   var showsCommitHashes = false
+  /// The session's own password. A script may begin with it, although a flag or variable has already supplied it.
+  var loginPassword: String?
   private var depth = 0
 
   /// Commands that are nested more deeply count as secret, since following them could exhaust the stack.
@@ -70,6 +72,7 @@ package struct SecretFinder {
 
   package func secrets(in words: [Word]) -> [Secret] {
     let items = words.enumerated().map { index, word in Item(word, at: index) }
+    if let first = items.first, first.text == loginPassword, !table.beginsCommand(first.text) { return first.secret() }
     var finder = self
     var found: [Secret] = []
     var start = 0
@@ -242,6 +245,8 @@ extension SecretFinder.Item {
 
 extension Session {
   package var secretFinder: SecretFinder {
-    SecretFinder(table: table, settings: settings, variables: variables, directory: viewpoint.directory)
+    var finder = SecretFinder(table: table, settings: settings, variables: variables, directory: viewpoint.directory)
+    finder.loginPassword = connection.password
+    return finder
   }
 }

@@ -11,10 +11,13 @@ package struct SecretMask {
 
   private var replacements: [(secret: String, shown: String)] = []
   private var secrets: Set<String> = []
+  /// The secrets that could be words of a message. They are masked at its start, as in `*** is not a valid lease ID`.
+  private var possibleSubjects: [String] = []
 
   /// - Parameter showsValues: true to hide only the passwords of logins.
-  package init(_ words: [Word], table: CommandTable, showsValues: Bool = false) {
+  package init(_ words: [Word], table: CommandTable, showsValues: Bool = false, loginPassword: String? = nil) {
     var finder = SecretFinder(table: table)
+    finder.loginPassword = loginPassword
     finder.showsValues = showsValues
     finder.showsCommitHashes = true
     let found = finder.secrets(in: words)
@@ -42,8 +45,13 @@ package struct SecretMask {
       for (before, after) in delimiters {
         addReplacement(of: bytes, shownAs: Secrets.mask, between: before, after)
       }
-      guard word.hasSecretVariable, text.count >= 4 else { continue }  // A value may also stand as a separate word.
-      for (before, after) in [(" ", " "), (" ", ":"), ("'", "'")] {
+      // A secret may also stand as a separate word, unless that could be one of the message's own.
+      guard text.count >= 4 else { continue }
+      if text.allSatisfy(\.isLowercase), !word.hasSecretVariable {
+        possibleSubjects.append(text)
+        continue
+      }
+      for (before, after) in [(" ", " "), (" ", ":"), (" ", ";"), (" ", ","), ("'", "'")] {
         addReplacement(of: bytes, shownAs: Secrets.mask, between: before, after)
       }
     }
@@ -60,6 +68,8 @@ package struct SecretMask {
   }
 
   package func applied(to text: String) -> String {
+    let subject = possibleSubjects.first { text.hasPrefix("\($0) ") }
+    let text = subject.map { Secrets.mask + text.dropFirst($0.count) } ?? text
     // Pad the text temporarily, so that a secret with spaces as its delimiters also matches at either end.
     let padded = replacements.reduce(" \(text) ") { $0.replacing($1.secret, with: $1.shown) }
     return String(padded.trimmingPrefix(" ").dropLast(padded.hasSuffix(" ") ? 1 : 0))
@@ -81,7 +91,7 @@ package struct SecretMask {
   package func applied(to error: any Error) -> any Error {
     let original = ShellError(any: error)
     var masked = original.rewording(applied)
-    for part in [\ShellError.cause, \.remedy] {
+    for part in [\ShellError.cause, \.remedy, \.footnote] {
       masked[keyPath: part] = original[keyPath: part].map(applied)
     }
     // Drop suggestions that contain a password: if they were masked, running them would use `***` as the password.

@@ -24,10 +24,9 @@ extension Invocation {
 
   package func didHideValue() { session.script[\.hasHiddenValue] = true }
 
-  /// True if the session has written the value of a credential variable to this key, or compared the key with it.
-  package func hasCredentialVariable(at key: Data) -> Bool {
-    session.script[\.secretMarks].evidence(at: key) == .variable
-  }
+  /// How certain it must be that a value is secret before a result masks it. Only the prompt also hides what merely
+  /// looks random, so that a commit hash can be reviewed in a script's preview.
+  package var evidenceToHide: SecretEvidence { personTypesAndReads ? .appearance : .token }
 
   /// Hides the secrets of a command's words in a message that quotes them.
   package func secretMask(for words: [Word]) -> SecretMask {

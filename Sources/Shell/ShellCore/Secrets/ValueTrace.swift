@@ -115,23 +115,15 @@ extension Invocation {
     try await ValueTrace.$current.withValue(trace) { try await runInner(on: output) }
   }
 
+  /// True if `let` or `| put` keeps the output. It must then have no masks, and the trace hides it from then on.
+  package var isOutputStored: Bool { console.isRedirected && ValueTrace.current != nil }
+
   /// Every command that prints stored values must report them, here or through ``show(_:part:)``.
   package func willPrint(_ kvs: @autoclosure () -> [KeyValue]) {
     guard console.isRedirected, let trace = ValueTrace.current else { return }
     let policy = secretPolicy
     for kv in kvs() where !kv.key.isEmpty && !kv.value.isEmpty {
-      var marked = policy.markedEvidence(for: kv.value, named: kv.key)
-      // Weaken the evidence for keys that the command didn't name, because `.variable` makes `set` mask its output.
-      if marked == .variable, !isSelectedByArguments(kv.key) { marked = .name }
-      trace.add(kv, marked: marked, under: policy)
-    }
-  }
-
-  /// True if an argument names the key or its prefix. Words are also tried as relative keys, as used in `txn`.
-  private func isSelectedByArguments(_ key: Data) -> Bool {
-    let hasPrefix = flags[Scope.prefix] || flags[Scope.directory] || command.effects.contains(.backsUp)
-    return words.flatMap { [$0.bytes, viewpoint.key($0.bytes)] }.contains { name in
-      hasPrefix ? key.starts(with: name) : key.elementsEqual(name)
+      trace.add(kv, marked: policy.markedEvidence(for: kv.value, named: kv.key), under: policy)
     }
   }
 

@@ -21,17 +21,16 @@ package struct SecretMarks: Sendable {
     var copyFingerprint: Int?
   }
 
-  /// The writes to one key in which a secret variable was empty, as in `put KEY joe:$PASSWORD` without a password.
-  private struct EmptySecretWrites {
-    var evidence = SecretEvidence.none
-    /// The values that were built from the empty secret, and so have nothing to hide.
-    var values: Set<Data> = []
-  }
-
   private var marks: [Key: Mark] = [:]
   private var keyLinks: [Key: Sources] = [:]
+  /// For each key, the keys that its values were copied to.
+  private var targets: InheritedMarks.Targets = [:]
   private var inherited = InheritedMarks()
-  private var emptySecretWrites: [Key: EmptySecretWrites] = [:]
+  /// The keys to which an empty secret was written, as in `put KEY joe:$PASSWORD` without a password.
+  private var emptySecretMarks: [Key: SecretEvidence] = [:]
+  private var inheritedEmptySecrets = InheritedMarks()
+  /// The values that were built from an empty secret, and so have nothing to hide.
+  private var valuesWithEmptySecret: Set<Data> = []
   /// Links between whole prefixes, oldest first, for copies and moves with too many keys to link individually.
   private var prefixLinks: [(source: Key, target: Key, isCopy: Bool)] = []
 
@@ -48,16 +47,16 @@ package struct SecretMarks: Sendable {
     var mark = Mark(evidence: evidence, secrets: secrets)
     // If the key was marked differently before, it is unknown which secrets a value has, so hide the whole value.
     if let earlier = marks[key], earlier != mark { mark = Mark(evidence: max(evidence, earlier.evidence), secrets: []) }
-    if mark.evidence > self.evidence(at: key) { inherited.mark(key, on: mark.evidence) }
+    if mark.evidence > self.evidence(at: key) { inherited.mark(key, on: mark.evidence, along: targets) }
     marks[key] = mark
   }
 
   /// Hides all values of the key except `value`, which was built from an empty secret.
   package mutating func mark(_ key: Key, on evidence: SecretEvidence, except value: Data) {
-    var writes = emptySecretWrites.removeValue(forKey: key) ?? EmptySecretWrites()
-    writes.evidence = max(writes.evidence, evidence)
-    writes.values.insert(value)
-    emptySecretWrites[key] = writes
+    valuesWithEmptySecret.insert(value)
+    guard evidence > emptySecretMarks[key] ?? .none else { return }
+    emptySecretMarks[key] = evidence
+    inheritedEmptySecrets.mark(key, on: evidence, along: targets)
   }
 
   /// Hides the key that held `value`, and the keys from which that key had it as an unchanged copy.
@@ -75,7 +74,10 @@ package struct SecretMarks: Sendable {
   package mutating func link(_ key: Key, to sources: Set<Key>, copying copy: Data?) {
     let sources = sources.subtracting([key])
     keyLinks[key, default: Sources()].keys.formUnion(sources)
-    for source in sources { inherited.link(key, to: source, markedOn: evidence(at: source)) }
+    for source in sources.flatMap(namesOverTime) where targets[source, default: []].insert(key).inserted {
+      inherited.link(key, to: source, markedOn: evidence(at: source), along: targets)
+      inheritedEmptySecrets.link(key, to: source, markedOn: emptySecretMarks[source] ?? .none, along: targets)
+    }
     if let copy { keyLinks[key]?.copyFingerprint = copy.fingerprint() }
   }
 
@@ -99,19 +101,25 @@ package struct SecretMarks: Sendable {
   /// The evidence from the keys that the value came from: their marks and, across a prefix link, also their names.
   func inheritedEvidence(for value: Data, at key: some Collection<UInt8>) -> SecretEvidence {
     if keyLinks.isEmpty, prefixLinks.isEmpty { return .none }
-    if prefixLinks.isEmpty { return inherited.evidence(at: Array(key)) }
-    let (sources, formerNames) = ancestors(of: Array(key))
-    let fromNames = formerNames.map { Secrets.evidence(for: value, lostByRenaming: $0, to: key) }
-    return (sources.map { evidence(at: $0) } + fromNames.filter(\.isCarried)).max() ?? .none
+    let names = namesOverTime(of: Array(key))
+    let fromMarks = names.map(inherited.evidence) + names.dropFirst().map { evidence(at: $0) }
+    return fromMarks.reduce(evidenceFromFormerNames(for: value, at: key), max)
+  }
+
+  /// The evidence that the value had under the names from which it came across a prefix link.
+  package func evidenceFromFormerNames(for value: Data, at key: some Collection<UInt8>) -> SecretEvidence {
+    namesOverTime(of: Array(key)).dropFirst().map { Secrets.evidence(for: value, lostByRenaming: $0, to: key) }.max()
+      ?? .none
   }
 
   /// If an empty secret was written to this key or its sources, their other values probably hold the real secret.
   /// Returns the evidence for that, or `.none` if `value` is itself one that was built from the empty secret.
   func evidenceFromEmptySecrets(for value: Data, at key: some Collection<UInt8>) -> SecretEvidence {
-    if emptySecretWrites.isEmpty { return .none }
-    let writes = ([Array(key)] + ancestors(of: Array(key)).keys).compactMap { emptySecretWrites[$0] }
-    if writes.contains(where: { $0.values.contains(value) }) { return .none }
-    return writes.map(\.evidence).max() ?? .none
+    if emptySecretMarks.isEmpty || valuesWithEmptySecret.contains(value) { return .none }
+    return namesOverTime(of: Array(key)).map {
+      max(emptySecretMarks[$0] ?? .none, inheritedEmptySecrets.evidence(at: $0))
+    }
+    .max() ?? .none
   }
 
   func isCopy(_ value: Data, at key: Key) -> Bool {
@@ -119,22 +127,13 @@ package struct SecretMarks: Sendable {
     return prefixLinks.contains { $0.isCopy && key.starts(with: $0.target) }
   }
 
-  /// All keys that the key's values came from, directly or not. `byPrefix` has those reached through a prefix link.
-  private func ancestors(of key: Key) -> (keys: Set<Key>, byPrefix: [Key]) {
-    var keys: Set<Key> = []
-    func addWithSources(_ names: [Key]) {
-      var pending = names
-      while let name = pending.popLast() {
-        if keys.insert(name).inserted { pending += keyLinks[name]?.keys ?? [] }
-      }
-    }
-    addWithSources([key])
-    var byPrefix: [Key] = []
+  /// The key, followed by the names that it had before its prefixes were copied or moved.
+  private func namesOverTime(of key: Key) -> [Key] {
+    var names = [key]
     for (source, target, _) in prefixLinks.reversed() {  // Newest first, to follow a chain of moves backwards.
-      let names = keys.filter { $0.starts(with: target) }.map { source + $0.dropFirst(target.count) }
-      byPrefix += names
-      addWithSources(names)
+      let earlier = names.filter { $0.starts(with: target) }.map { source + $0.dropFirst(target.count) }
+      names += earlier.filter { !names.contains($0) }
     }
-    return (keys.subtracting([key]), byPrefix)
+    return names
   }
 }

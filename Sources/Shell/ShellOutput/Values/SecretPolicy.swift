@@ -24,6 +24,12 @@ package struct SecretPolicy: Sendable {
     hides(value, named: key, on: Secrets.isPlainCommitHash(value, named: key) ? .topic : .appearance)
   }
 
+  /// The form in an error of a value that isn't hidden there. A commit hash can't be told from a token of the same
+  /// form, so it appears by its first seven digits, as in git.
+  package func abbreviatedInError(_ value: Data, named key: Data) -> Data {
+    !showsSecrets && Secrets.isPlainCommitHash(value, named: key) ? value.trimmed.prefix(7) + "...".utf8 : value
+  }
+
   /// Returns which sides of a change to hide. If either side is a secret, both are hidden unless they are empty.
   package func hiddenSides(from old: Data?, to new: Data?, named key: Data, on minimum: SecretEvidence = .appearance)
     -> (old: Bool, new: Bool)
@@ -43,10 +49,9 @@ package struct SecretPolicy: Sendable {
 
   /// The evidence from the session's earlier writes and copies, as opposed to the value's own name and content.
   package func markedEvidence(for value: Data, named name: some Collection<UInt8>) -> SecretEvidence {
-    let inherited = max(
-      marks.inheritedEvidence(for: value, at: name), marks.evidenceFromEmptySecrets(for: value, at: name))
-    // Cap inherited evidence at `.name`, as the stronger `.variable` would change what `set` and `rm` print in scripts.
-    return max(marks.evidence(at: name), min(inherited, .name))
+    max(
+      marks.evidence(at: name), marks.inheritedEvidence(for: value, at: name),
+      marks.evidenceFromEmptySecrets(for: value, at: name))
   }
 
   /// The changed fields of a hidden value, with secrets masked. Returns nil if the whole change must stay hidden.

@@ -37,7 +37,7 @@ package enum Secrets {
   /// True if the name alone suggests a secret. Use it when the value is not known.
   package static func isSecretName(_ name: some Collection<UInt8>) -> Bool { SecretName(name).suggestsSecret }
 
-  /// True for a commit hash that only looks like a secret. Errors show it, as they are of little use without it.
+  /// True for a commit hash that only looks like a secret. Errors show its start, as they need it to be of use.
   package static func isPlainCommitHash(_ value: Data, named name: some Collection<UInt8>) -> Bool {
     let text = value.trimmed
     return text.count == 40 && text.allSatisfy("0123456789abcdef".utf8.contains)
@@ -80,18 +80,11 @@ package enum Secrets {
   /// The evidence that a variable is a credential itself, and not a document that contains one.
   package static func evidence(forVariable name: String, holding value: Data) -> SecretEvidence {
     guard value.isEmpty ? isSecretName(name.utf8) : isCredential(value, named: name.utf8) else { return .none }
-    // If the name is suspicious only for its `_KEY` suffix, and the value looks harmless, as in `SORT_KEY=name`, return
-    // the weaker `.content`, because `.variable` changes output that scripts read.
+    // The evidence is weaker if the name is suspicious only for its `_KEY` suffix, as in `SORT_KEY=id`.
     let suffix = "_key"  // `SecretName` flags `_key` after any word, but `-key` only after words such as `api`.
     let hasOnlyKeySuffix =
       name.lowercased().hasSuffix(suffix) && SecretName((name.dropLast(suffix.count) + "-key").utf8) == .ordinary
-    let isDoubtful = hasOnlyKeySuffix && !isSecret(value, named: []) && !resemblesPassword(value)
-    return isDoubtful ? .content : .variable
-  }
-
-  /// True if a digit follows a word or the value has one of `!@$%&`, as in `hunter2` or `p@ss`, but not `orders.v2`.
-  private static func resemblesPassword(_ value: Data) -> Bool {
-    String(decoding: value, as: UTF8.self).contains(/[A-Za-z]{2}\d|[!@$%&]/)
+    return hasOnlyKeySuffix ? .content : .variable
   }
 
   private static func isCredential(_ value: Data, named name: some Collection<UInt8>) -> Bool {
