@@ -15,10 +15,14 @@ import Platform
 struct ProxyRules: Sendable {
   private let url: String?
   private let exceptions: [String]
+  private let allowsClearPassword: Bool
 
-  /// - Parameter variable: looks up an environment variable.
-  init(variable: (String) -> String? = { getenv($0).map { String(cString: $0) } }) {
+  /// - Parameters:
+  ///   - allowsClearPassword: true to send the password of an `https://` proxy in clear, as etcdctl does.
+  ///   - variable: looks up an environment variable.
+  init(allowsClearPassword: Bool = false, variable: (String) -> String? = { getenv($0).map { String(cString: $0) } }) {
     func value(of name: String) -> String? { [name, name.lowercased()].compactMap(variable).first { !$0.isEmpty } }
+    self.allowsClearPassword = allowsClearPassword
     url = value(of: "HTTPS_PROXY")
     let entries = (value(of: "NO_PROXY") ?? "").lowercased().split(separator: ",")
     exceptions = entries.map { entry in entry.filter { !$0.isWhitespace } }
@@ -36,6 +40,12 @@ struct ProxyRules: Sendable {
         .invalidArgument, "HTTPS_PROXY is not the URL of a proxy",
         remedy:
           "set HTTPS_PROXY to http://[USER:PASSWORD@]HOST:PORT, with special characters percent-encoded, or unset it")
+    }
+    if !allowsClearPassword, url.lowercased().hasPrefix("https://"), URLComponents(string: url)?.password != nil {
+      throw EtcdError(
+        .invalidArgument, "the password in HTTPS_PROXY would be sent unencrypted",
+        cause: "the URL begins with https://, but etch, like etcdctl, uses no TLS to reach a proxy",
+        remedy: "to send the password anyway, write http:// and the proxy's port")
     }
     return proxy
   }

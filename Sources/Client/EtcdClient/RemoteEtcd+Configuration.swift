@@ -26,6 +26,8 @@ extension RemoteEtcd {
     public var waitObserver: WaitObserver?
     /// Lets the first call wait until a server has started. Otherwise it fails once all endpoints have failed.
     public var waitsForFirstServer = false
+    /// Sends the password of an `https://` proxy without TLS, as etcdctl does, instead of refusing it.
+    package var allowsClearProxyPassword = false
     /// The time until which the first call waits for a server that is still starting. The call's timeout begins later.
     package var startupDeadline: ContinuousClock.Instant?
     /// Lets the client fail over to other members of the cluster.

@@ -45,7 +45,8 @@ public final class RemoteEtcd: Etcd {
     }
     self.configuration = configuration
     let executor = try Self.sharedExecutor()
-    let tls = try TLSSetup(configuration.tls, for: parsed, through: configuration.tunnel)
+    let proxyRules = ProxyRules(allowsClearPassword: configuration.allowsClearProxyPassword)
+    let tls = try TLSSetup(configuration.tls, for: parsed, through: configuration.tunnel, proxyRules: proxyRules)
     let dialer = Dialer(
       loop: executor.loop, executor: executor, timeout: configuration.dialTimeout,
       keepAlive: GRPCKeepAlive(

@@ -27,11 +27,14 @@ final class TLSSetup: Sendable {
 
   let options: RemoteEtcd.TLS?
   let tunnel: SSHTunnel?
-  private let proxyRules = ProxyRules()
+  private let proxyRules: ProxyRules
   private let state = Mutex(State())
 
   /// - Throws: if a file can't be read or used.
-  init(_ options: RemoteEtcd.TLS?, for endpoints: [Endpoint], through tunnel: SSHTunnel?) throws(EtcdError) {
+  init(_ options: RemoteEtcd.TLS?, for endpoints: [Endpoint], through tunnel: SSHTunnel?, proxyRules: ProxyRules)
+    throws(EtcdError)
+  {
+    self.proxyRules = proxyRules
     self.tunnel = tunnel
     self.options = options
     if options != nil || endpoints.contains(where: { $0.security == .tls }) { _ = try currentContents() }

@@ -73,6 +73,7 @@ extension Connection {
     configuration.tunnel = try sshDestination.map(SSHTunnel.to)
     configuration.improveRemedy = { remedy(for: $0, at: $1, insteadOf: $2) }
     configuration.waitsForFirstServer = followsEtcdctl
+    configuration.allowsClearProxyPassword = followsEtcdctl
     if isDialTimeoutExplicit, !followsEtcdctl { configuration.startupDeadline = .now + dialTimeout }
     if reportsProblems {
       configuration.waitObserver = RemoteEtcd.WaitObserver { failure in

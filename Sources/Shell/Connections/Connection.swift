@@ -105,6 +105,26 @@ package struct Connection: Sendable, Equatable {
     credentialSource = nil
   }
 
+  package static func credentialsAreWithheld(because reason: String) -> String {
+    "\(reason), so your credentials are not sent; to log in anyway, pass --user"
+  }
+
+  /// True if TLS is used for an endpoint without a scheme.
+  package var hasTLSOptions: Bool {
+    caFile != nil || certificateFile != nil || serverName != nil || keyFile != nil || !allowsPlaintext
+  }
+
+  package func usesTLS(at endpoint: String) -> Bool {
+    let scheme = endpoint.lowercased().prefix { $0 != ":" }
+    return ["https", "unixs"].contains(scheme) || (scheme != "http" && hasTLSOptions)
+  }
+
+  /// The first endpoint without TLS, if `earlier` used TLS for all of its endpoints.
+  package func plaintextEndpoint(after earlier: Connection) -> String? {
+    guard !earlier.endpoints.isEmpty, earlier.endpoints.allSatisfy(earlier.usesTLS) else { return nil }
+    return endpoints.first { !usesTLS(at: $0) }
+  }
+
   package mutating func useDefaultEndpoints() {
     endpoints = Self.defaultEndpoints
     impliedFlags.append(["--\(GlobalFlags.endpoints.flag.name)"] + endpoints)

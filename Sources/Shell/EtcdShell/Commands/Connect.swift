@@ -12,8 +12,8 @@ extension Command {
     parameters: [Parameter("endpoint", .endpoint, optional: true, repeated: true)],
     flags: Flag.list(Confirmation.yes) + GlobalFlags.host + GlobalFlags.identity,
     details: """
-      Separate the endpoints with commas or spaces. The session keeps its current SSH host, certificates and user
-      unless you override them with flags. Use `--ssh none` to stop using an SSH host.
+      Separate the endpoints with commas or spaces. The session keeps its current SSH host and certificates unless you
+      override them with flags. Use `--ssh none` to stop using an SSH host.
 
       With --local, the endpoints, certificates and user come from the machine's configuration instead. See `help
       connecting`.
@@ -24,9 +24,8 @@ extension Command {
       At the prompt of an embedded cluster, `connect NODE` keeps the cluster running, and sends your reads and writes
       to that node only. Use `connect all` to return to the whole cluster. See `help fault-lab` for an example.
 
-      At the prompt, your credentials are not sent if you switch from TLS to an unencrypted endpoint, or leave the
-      cluster whose context or configuration supplied them. Pass --user to log in anyway. In a script, they are sent
-      and a warning is printed.
+      Your credentials are not sent if you leave the cluster that they were given for, or switch from TLS to an
+      unencrypted endpoint. Pass --user to log in anyway.
       """,
     examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], effects: .connects, place: .session,
     options: ConnectOptions.self
@@ -51,9 +50,9 @@ extension Command {
     let changesHost = connection.sshHost != invocation.session.connection.sshHost
     if changesHost, !endpoints.isEmpty, !invocation.isGiven(GlobalFlags.local) { connection.localSource = nil }
     connection.retarget(to: endpoints)
-    try await invocation.protectCredentialsFromOtherCluster(&connection)
+    await invocation.protectCredentialsFromOtherCluster(&connection)
     connection = try await connection.withHostAccess(reportingTo: invocation.session.console)
-    if !invocation.isGiven(GlobalFlags.local) { try invocation.protectCredentialsFromPlaintext(&connection) }
+    if !invocation.isGiven(GlobalFlags.local) { invocation.protectCredentialsFromPlaintext(&connection) }
     try await invocation.session.connect(by: try await connection.completed(in: invocation.session))
     invocation.console.writeErrorLine("connected to \(invocation.session.node.name)")
   }
@@ -96,39 +95,39 @@ extension Invocation {
     console.writeErrorLine("connected to \(name); use `connect all` to return to the whole cluster")
   }
 
-  /// Drops or warns about credentials from a context or a configuration file, unless the cluster stays the same.
-  fileprivate func protectCredentialsFromOtherCluster(_ connection: inout Connection) async throws(ShellError) {
-    guard let source = connection.credentialSource else { return }
-    if connection.sshHost == session.connection.sshHost, await session.isConnected(to: connection.endpoints) { return }
-    let owner =
-      switch source {
-      case .context(let name): "context \(name)"
-      case .configuration: "the configuration that --local read"
-      }
-    try dropOrWarnAboutCredentials(of: &connection, because: "this may not be the cluster of \(owner)")
+  /// True if the credentials are the session's, and not given on this line.
+  private func inheritsCredentials(_ connection: Connection) -> Bool {
+    connection.hasCredentials && !isGiven(GlobalFlags.user) && !isGiven(GlobalFlags.password)
+      && connection.token == session.connection.token
   }
 
-  /// Drops or warns about credentials that are carried over from an all-TLS session, if a new endpoint has no TLS.
-  fileprivate func protectCredentialsFromPlaintext(_ connection: inout Connection) throws(ShellError) {
-    let areInherited =
-      !isGiven(GlobalFlags.user) && !isGiven(GlobalFlags.password) && connection.token == session.connection.token
-    guard connection.hasCredentials, areInherited, let current = etcd.unwrapped as? RemoteEtcd,
+  /// Drops the session's credentials, unless the cluster stays the same or they weren't given for one.
+  fileprivate func protectCredentialsFromOtherCluster(_ connection: inout Connection) async {
+    guard inheritsCredentials(connection), connection.credentialSource != nil || !session.node.isEmbedded else {
+      return
+    }
+    if connection.sshHost == session.connection.sshHost, await session.isConnected(to: connection.endpoints) { return }
+    let cluster =
+      switch connection.credentialSource {
+      case .context(let name): "the cluster of context \(name)"
+      case .configuration: "the cluster of the configuration that --local read"
+      case nil: "the same cluster"
+      }
+    dropCredentials(of: &connection, because: "this may not be \(cluster)")
+  }
+
+  /// Drops the credentials of an all-TLS session, if a new endpoint has no TLS.
+  fileprivate func protectCredentialsFromPlaintext(_ connection: inout Connection) {
+    guard inheritsCredentials(connection), let current = etcd.unwrapped as? RemoteEtcd,
       current.givenEndpoints.allSatisfy(current.usesTLS),
       let next = try? session.open(connection).etcd.unwrapped as? RemoteEtcd,
-      let plaintextEndpoint = next.givenEndpoints.first(where: { !next.usesTLS(at: $0) })
+      let endpoint = next.givenEndpoints.first(where: { !next.usesTLS(at: $0) })
     else { return }
-    try dropOrWarnAboutCredentials(of: &connection, because: "\(plaintextEndpoint) does not use TLS")
+    dropCredentials(of: &connection, because: "\(endpoint) does not use TLS")
   }
 
-  private func dropOrWarnAboutCredentials(of connection: inout Connection, because reason: String) throws(ShellError) {
-    // A script only gets a warning, because it may rely on staying logged in as the same user.
-    guard session.mode == .prompt else {
-      return try session.warn(
-        Warning(
-          "connect sends this session's credentials to the new endpoints", cause: reason,
-          remedy: "pass --user if you intend this, or switch with `use CONTEXT`"))
-    }
+  private func dropCredentials(of connection: inout Connection, because reason: String) {
     connection.dropCredentials()
-    console.writeErrorLine("\(reason), so your credentials are not sent; to log in anyway, pass --user")
+    console.writeErrorLine(Connection.credentialsAreWithheld(because: reason))
   }
 }

@@ -52,18 +52,19 @@ extension Launch {
       ).asPossibleMistake)
   }
 
-  /// Warns if ETCDCTL_CONTEXT, which is easily forgotten, is set while other settings select a different cluster.
-  mutating func warnIfLeaving(_ context: Connection, _ flags: FlagValues) {
+  /// Keeps a context's credentials from the servers that other settings select. ETCDCTL_CONTEXT is easily forgotten,
+  /// whereas `--context` says that the endpoints are of the same cluster.
+  mutating func checkLeaving(_ context: Connection, _ flags: FlagValues) {
     guard let name = context.context, node == .remote, !needsNoNode else { return }
     let hasOtherEndpoints = !Session.addresses(connection.endpoints).isSubset(of: Session.addresses(context.endpoints))
-    guard hasOtherEndpoints || connection.sshHost != context.sshHost else { return }
+    let leaves = !flags.isGiven(GlobalFlags.context) && (hasOtherEndpoints || connection.sshHost != context.sshHost)
     if connection.credentialSource == .context(name) {
-      warnings.append(
-        Warning(
-          "the credentials of context \(name) are sent to a server that the context doesn't name",
-          cause: "ETCDCTL_CONTEXT selects that context",
-          remedy: "unset ETCDCTL_CONTEXT, or pass `--context \(name)` if this is the same cluster"))
-    } else if !GlobalFlags.remote.contains(where: flags.isGiven) {
+      let plaintext = connection.plaintextEndpoint(after: context).map { "\($0) does not use TLS" }
+      guard let reason = leaves ? "this may not be the cluster of context \(name)" : plaintext else { return }
+      connection.dropCredentials()
+      let remedy = plaintext == nil ? "unset ETCDCTL_CONTEXT, or pass `--context \(name)` if it is that cluster" : nil
+      warnings.append(Warning(Connection.credentialsAreWithheld(because: reason), remedy: remedy))
+    } else if leaves, !GlobalFlags.remote.contains(where: flags.isGiven) {
       warnings.append(Warning("ETCDCTL_ENDPOINTS overrides ETCDCTL_CONTEXT", remedy: "unset one of the two variables"))
     }
   }

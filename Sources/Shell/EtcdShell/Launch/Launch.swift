@@ -129,14 +129,11 @@ struct Launch: Sendable {
 
     // Flags override environment variables. `--context` replaces the connection variables, which may be for another
     // cluster, whereas ETCDCTL_CONTEXT only supplies the settings that no other variable or flag sets.
-    var defaultContext: Connection?
+    try applyContext(flags.isGiven(GlobalFlags.context) ? flags : environmentFlags)
+    let context = connection
     if !flags.isGiven(GlobalFlags.context) {
-      try applyContext(environmentFlags)
-      defaultContext = connection
       try connection.inherit(from: environment, matching: flags)
       try connection.apply(environmentFlags)
-    } else {
-      try applyContext(flags)
     }
     try connection.apply(flags)
     connection.takePassword(from: credentials)  // The password variable applies even with --context.
@@ -156,7 +153,7 @@ struct Launch: Sendable {
     try checkNode(flags, leadingFlags: leadingFlags, inherited: environmentFlags, environment)
     warnOfIgnoredFlags(flags)
     addNoteForDetachedLocalFile(in: words)
-    if let defaultContext { warnIfLeaving(defaultContext, flags) }
+    checkLeaving(context, flags)
     isNodeDefaultForPrograms = isIsolated
     if isIsolated { embedded.needsPort = true }
     embedded.awaitsSeed = followUp != nil

@@ -188,8 +188,5 @@ struct ClusterMonitor: Sendable {
 }
 
 extension Connection {
-  fileprivate var usesTLS: Bool {
-    caFile != nil || certificateFile != nil || serverName != nil || !allowsPlaintext
-      || endpoints.contains { $0.hasPrefix("https:") || $0.hasPrefix("unixs:") }
-  }
+  fileprivate var usesTLS: Bool { hasTLSOptions || endpoints.contains(where: usesTLS(at:)) }
 }
