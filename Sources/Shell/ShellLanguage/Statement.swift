@@ -52,3 +52,10 @@ extension Word {
     bytes.count <= 2 && isBare && valueParts.isEmpty && ["&&", "||", "|"].contains(text)
   }
 }
+
+extension UInt8 {
+  /// True for `|`, `<` and `>`. This runs for every byte of a script's keys, where a search in a string is too slow.
+  package var isOperatorSign: Bool {
+    self == UInt8(ascii: "|") || self == UInt8(ascii: "<") || self == UInt8(ascii: ">")
+  }
+}

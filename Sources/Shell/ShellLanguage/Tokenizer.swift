@@ -516,8 +516,9 @@ public struct Tokenizer {
       if hereDocumentOperator != nil { return }
     }
     // The first unquoted `|`, `>`, `>>` or `<` after a word begins the tail. The tests of its bytes are a fast path.
-    if tail == nil, word.origin == .bare, !words.isEmpty, word.bytes.count <= 2, let first = word.bytes.first,
-      "|<>".utf8.contains(first), let kind = Statement.Tail.Operator(rawValue: word.text)
+    if tail == nil, word.origin == .bare, !words.isEmpty, word.bytes.count <= 2,
+      word.bytes.first?.isOperatorSign == true,
+      let kind = Statement.Tail.Operator(rawValue: word.text)
     {
       tail = Statement.Tail(kind: kind, index: words.count)
       tailBeganInReread = isRereading

@@ -113,8 +113,10 @@ extension ShellError {
   fileprivate static func attachedOperator(_ sign: String, in word: Word, isSecret: Bool) -> ShellError {
     let isSupported = Statement.Tail.Operator(rawValue: sign) != nil
     let fix = isSupported ? "add a space after the \(sign)" : "redirect the whole etch command in your system shell"
+    let subject = isSecret ? "this argument" : word.shown
+    let meaning = sign == "|" ? "pipe" : "redirection"
     return .badArguments(
-      "\(isSecret ? "this argument" : word.shown) would be text, and not a \(sign == "|" ? "pipe" : "redirection")",
+      "\(subject) would be text, and not a \(meaning)",
       remedy: "\(fix), or quote the argument to keep it as typed", at: word)
   }
 

@@ -15,8 +15,3 @@ extension Word {
     return Statement.Tail.Operator(rawValue: text)
   }
 }
-
-extension UInt8 {
-  /// True for `|`, `<` and `>`. This runs for every byte of a script's keys, where a search in a string is too slow.
-  var isOperatorSign: Bool { self == UInt8(ascii: "|") || self == UInt8(ascii: "<") || self == UInt8(ascii: ">") }
-}
