@@ -189,7 +189,7 @@ struct RunbookTests {
   }
 
   @Test(
-    "A line that Bash would reject or damage runs as it did in 0.6.0",
+    "A line that Bash would reject or damage runs",
     arguments: [
       ("let d = !echo a b\netcdctl put /k $d", "a b", true),
       (#"etcdctl put /k {"a": 1, "b": 2}"#, #"{"a": 1, "b": 2}"#, true),

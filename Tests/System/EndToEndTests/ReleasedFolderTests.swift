@@ -5,10 +5,8 @@ import Testing
 /// Opens data folders that `Released/write` made with earlier releases. An upgrade must not lose their data.
 @Suite(.timeLimit(.minutes(3))) struct ReleasedFolderTests {
   private static let archives = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Released")
-  private static let releases = [
-    "bf5c233", "b85f68e", "af80cff", "0.3.0", "fdcdd95", "0.4.0", "ab5751d", "0.5.0", "24d7deca", "0.6.0", "1437bd23",
-    "0.7.0", "7bdf9471", "0.8.0", "a9194517", "0.9.0", "be9d6806", "0.10.0",
-  ]
+  /// One release for each format of the data, oldest first.
+  private static let releases = ["bf5c233", "fdcdd95", "24d7deca", "0.10.0"]
 
   private static let questions = """
     get --prefix / -w ndjson
@@ -74,6 +72,24 @@ import Testing
     let folder = TemporaryFolder()
     let data = try await unpack("cluster", of: release, in: folder)
     try await check { try await etch("--nodes", "3", "--data-dir", data, input: $0) }
+  }
+
+  @Test("Starts a member that the newest format has added by name")
+  func addedMember() async throws {
+    let folder = TemporaryFolder()
+    let data = try await unpack("grown", of: "0.10.0", in: folder)
+    let output = try await etch("--data-dir", data, input: "member list\nlab start node-d")
+    #expect(output.status == 0 && output.text.contains("node-d started"), "\(output)")
+  }
+
+  @Test("Imports an export of the newest format")
+  func export() async throws {
+    let path = Self.archives.appending(path: "0.10.0/export.ndjson").path
+    let output = try await etch("--nodes", "1", "-c", "import '\(path)'", "-c", "get --prefix / -w ndjson")
+    func keys(in text: String) -> [String] {
+      text.matches(of: /"key":"(.*?)","value":"(.*?)".*?("lease"|\n)/).map { "\($0.1)=\($0.2) \($0.3 != "\n")" }
+    }
+    #expect(keys(in: output.text) == keys(in: Self.answers(lease: "1")) && output.status == 0, "\(output)")
   }
 
   @Test(
