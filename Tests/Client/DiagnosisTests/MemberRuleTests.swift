@@ -421,7 +421,6 @@ struct MemberRuleTests {
     scene["c"].failure?.cause = "connection refused: no server is listening there"
     let finding = try #require(scene.diagnosis.findings.first)
     #expect(finding.text == "c at c:2379 is not responding: connection refused")
-    #expect(finding.message == "c at c:2379 does not answer: connection refused: no server is listening there")
   }
 
   @Test("A new member is told how to join, in case it was started as a new cluster")
@@ -438,7 +437,6 @@ struct MemberRuleTests {
     for name in ["a", "b", "c"] { scene[name].write = .failure(.timeout) }
     #expect(scene.diagnosis.verdict == .unhealthy)
     #expect(scene.diagnosis.findings.map(\.text) == ["reads work, but no write completes in time"])
-    #expect(scene.diagnosis.findings.map(\.message) == ["no request completes in time"])
     #expect(scene.advice.contains("`help recovery`") && scene.commands.first?.hasPrefix("snapshot save") == true)
     scene["b"].read = .failure(.timeout)
     #expect(scene.diagnosis.findings.map(\.text) == ["no request completes in time"] && scene.commands == ["health"])

@@ -17,6 +17,15 @@ struct ProxyRulesTests {
     #expect(try rules.proxy(for: .host(host, port: 2379))?.address == (usesProxy ? .host("::1", port: 3128) : nil))
   }
 
+  @Test(
+    "The password of an https:// proxy is refused, because it would be sent without TLS",
+    arguments: [("HTTPS://joe:pw@proxy", true), ("https://proxy", false), ("http://joe:pw@proxy:443", false)])
+  func clearPassword(url: String, isRefused: Bool) throws {
+    let address = NetworkAddress.host("etcd.example", port: 2379)
+    #expect(((try? ProxyRules { ["HTTPS_PROXY": url][$0] }.proxy(for: address)) == nil) == isRefused)
+    #expect(try ProxyRules(allowsClearPassword: true) { ["HTTPS_PROXY": url][$0] }.proxy(for: address) != nil)
+  }
+
   @Test("An invalid proxy doesn't matter where it isn't used")
   func unused() throws {
     let rules = ProxyRules { ["HTTPS_PROXY": "http://:"][$0] }

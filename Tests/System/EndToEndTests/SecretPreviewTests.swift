@@ -144,18 +144,54 @@ struct SecretPreviewTests {
   }
 
   @Test(
-    "An error shows a commit hash, but no stored value that may be a password",
+    "An error shows the start of a commit hash, but no stored value that may be a password",
     arguments: [
       ("9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "/web/version", true),
       ("9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "/j", true),
-      ("2db74838-748e-47f7-8eea-3bb2339b473a", "/web/version", true),
+      ("2db74838-748e-47f7-8eea-3bb2339b473a", "/web/version", false),
       ("Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1", "/web/version", false),
       ("9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "/api_token", false), ("requirepass plum77", "/j", false),
     ])
   func appearance(value: String, key: String, isShown: Bool) async throws {
     let text = try await run(
       "let want = get /k\nassert value(\(key)) = $want", "", seed: "put /k '\(value)'\nput \(key) 1.4.2")
-    #expect(text.contains(value) == isShown && (!isShown || text.contains("1.4.2")), "\(text)")
+    #expect(text.contains(value.prefix(7)) == isShown && (!isShown || text.contains("1.4.2")), "\(text)")
+    #expect(!text.contains(value.prefix(8)), "\(text)")
+  }
+
+  @Test(
+    "A copy of a value that merely looks generated is as hidden in errors as its source",
+    arguments: [
+      "cp /mon/datadog /app/id\nassert value(/app/id) = x", "let t = get /mon/datadog\nlease revoke $t",
+      "let t = get /mon/datadog\nput /app/id $t\nassert value(/app/id) = x",
+    ])
+  func generatedCopy(script: String) async throws {
+    let text = try await run(script, "", seed: "put /mon/datadog 9f3a1c7e5b2d48f6a0c9e1b7d3f5a842")
+    #expect(text.contains("***") && !text.contains("9f3a1c7e"), "\(text)")
+  }
+
+  @Test("A variable that is written below /secrets/ stays visible elsewhere, but a value from there doesn't")
+  func secretDirectory() async throws {
+    let script = "put /app/secrets/region $r\nput /app/url https://$r.example.com\nmv /app/secrets/db /app/db"
+    let preview = try await run(script, "--dry-run -v r=eu-west-1", seed: "put /app/secrets/db plum77")
+    #expect(changedLines(in: preview) == ["+***", "-***", "+***", "+https://eu-west-1.example.com"], "\(preview)")
+  }
+
+  @Test("A secret stays hidden through a move of too many keys to trace each, and the copies after it")
+  func largeMove() async throws {
+    let seed = (0..<1100).map { "put /secrets/k\($0) plum77" }.joined(separator: "\n")
+    let preview = try await run(
+      "mv -r /secrets /old\nmv /old/k999 /a\nmv /a /b\nlet v = get /old/k998\nput /c x$v", seed: seed)
+    #expect(preview.contains("+++ /b") && !preview.contains("plum77"), "\(preview.suffix(500))")
+  }
+
+  @Test("A script that begins with its own login password doesn't print it")
+  func ownPassword() async throws {
+    let server = try await RealEtcd.start(.etch)
+    defer { server.kill() }
+    let output = try await folder.bash(
+      "echo rootpw | ETCDCTL_PASSWORD=rootpw etch --endpoints \(server.clientURL) --user root --echo 2>&1")
+    #expect(output.text.contains("unknown command") && !output.text.contains("rootpw"), "\(output)")
   }
 
   @Test(

@@ -4,7 +4,7 @@ import EtcdAPI
 extension V2Content {
   /// Looks for keys of the v2 store in the directory of a member that doesn't run.
   public init(ofFolder folder: String, walDirectory: String, on disk: any Disk = PosixDisk()) throws(EtcdError) {
-    let message = "cannot check the data folder \(folder)"
+    let message = "cannot check the data directory \(folder)"
     var log = try ClusterLog(reading: walDirectory, upTo: .max, on: disk, message)
     let store = try mapDiskError(message) { () throws(DiskError) in try log.readV2Store(in: folder, on: disk) }
     guard let store else {

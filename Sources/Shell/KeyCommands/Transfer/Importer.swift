@@ -29,7 +29,7 @@ struct Importer {
     document = options.document
     names = options.names
     selection =
-      try options.isPrefix
+      options.isPrefix
       ? KeySelection(prefix: options.names.first?.data ?? Data()) : invocation.selection(of: options.names[...])
     let strip = invocation[KeyFileFlags.strip]
     let into = invocation[KeyFileFlags.into]

@@ -42,7 +42,7 @@ package struct PromptRunner {
     }
     let suggestions = SuggestionFilter()
     configuration.isSuggested = { line in currentSession().map { suggestions.allows(line, $0.translator) } ?? false }
-    let rule = SystemLineRule { words in currentSession()?.systemLineRule.meaning(words) ?? .text }
+    let rule = SystemLineRule { words in currentSession()?.systemLineRule.applies(words) ?? false }
     configuration.isIncomplete = {
       Tokenizer.isIncomplete($0, rule: rule, continuation: currentSession()?.continuation)
     }

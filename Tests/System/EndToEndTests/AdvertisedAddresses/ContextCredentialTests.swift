@@ -38,15 +38,26 @@ struct ContextCredentialTests {
     withExtendedLifetime(cluster) {}
   }
 
-  @Test("A script or a single command is warned before it sends them")
+  @Test("A script or a single command withholds them too")
   func unattended() async throws {
     let cluster = try await startProduction()
     try await RecordingServer.run { other throws in
-      let flag = "--warnings-as-errors"
-      #expect(try await etch([flag, "-c", "connect \(cluster.members[1].url)"], context: "prod").status == 0)
-      #expect(try await etch([flag, "-c", "connect \(other.url)"], context: "prod").status == 128)
-      #expect(try await etch([flag, "--endpoints", other.url, "put", "a", "1"], context: "prod").status == 128)
-      #expect(other.calls.isEmpty)
+      let member = try await etch(["-c", "connect \(cluster.members[1].url)", "-c", "put a 1"], context: "prod")
+      #expect(member.status == 0, "\(member)")
+      let leaving = ["-c", "connect \(other.url)", "-c", "put a 1"]
+      let flags = ["--endpoints", cluster.members[0].url, "--user", "root:secret"]
+      for (arguments, context) in [
+        (leaving, "prod"), (["--endpoints", other.url, "put", "a", "1"], "prod"), (flags + leaving, nil),
+      ] {
+        let output = try await etch(["--command-timeout", "2s"] + arguments, context: context)
+        #expect(output.errorText.contains("your credentials are not sent"), "\(output)")
+      }
+      try home.write("context tls --endpoints https://127.0.0.1:1 --user root:secret\n", to: ".etchrc")
+      let plain = try await etch([
+        "--context", "tls", "--endpoints", other.url, "--command-timeout", "2s", "put", "a", "1",
+      ])
+      #expect(plain.errorText.contains("does not use TLS"), "\(plain)")
+      #expect(!other.calls.isEmpty && other.leaks == [])
     }
   }
 
