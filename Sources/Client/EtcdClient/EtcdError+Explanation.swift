@@ -82,7 +82,7 @@ extension EtcdError {
     case 413:
       // Use the code and the closing words of etcd's own error, so that callers recognize it and send less.
       EtcdError(
-        .invalidArgument, "\(proxy) rejected the request because it is too large",
+        .invalidArgument, "\(proxy) rejected the request: request is too large",
         cause: "the request exceeds the proxy's size limit (HTTP status 413); nothing was applied",
         remedy: "use smaller values or transactions, or raise the proxy's limit (client_max_body_size in nginx)")
     case 429:

@@ -17,7 +17,7 @@ struct ExplanationTests {
   func deadlines(code: GRPCStatus.Code) {
     let error = EtcdError(GRPCStatus(code, "context deadline exceeded"), write)
     #expect(error.code == .deadlineExceeded)
-    #expect(error.message == "no answer from host:2379 within 1.5s")
+    #expect(error.message == "no response from host:2379 within 1.5s")
     #expect(
       error.remedy
         == "check whether the write was applied before retrying; allow more time with --command-timeout")

@@ -102,7 +102,7 @@ struct DirectoryListerLayoutTests {
     let stored = StubEtcd(keys: keys)
     let summary = try await CapturedSession(FarEtcd(stored)).run("import \(folder.file("keys.ndjson"))").output
     withExtendedLifetime(folder) {}
-    #expect(summary.hasSuffix("45000 the same already\n"))
+    #expect(summary.hasSuffix("45000 unchanged\n"))
     #expect(stored.asked.requests < 100 && stored.asked.keys < 60_000)
   }
 

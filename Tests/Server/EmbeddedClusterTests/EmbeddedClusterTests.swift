@@ -214,7 +214,7 @@ import Testing
     let error = await #expect(throws: EtcdError.self) {
       try await EmbeddedCluster.boot(.init(nodeCount: 3, folder: folder.file("single")))
     }
-    #expect(error?.message == "\(folder.file("single")) holds the data of a single node")
+    #expect(error?.message == "\(folder.file("single")) is the data directory of a single node, not of a cluster")
   }
 
   @Test("A node that has lost its data starts only if it is the sole member", arguments: [1, 3])

@@ -266,7 +266,7 @@ final class ScribeNode: NetworkNode {
     runtime.pass()
     #expect(
       answers.withLock { $0 }
-        == ["answered", "node-2 does not answer within 1.0 seconds", "cannot connect to the member"])
+        == ["answered", "node-2 did not respond within 1.0 seconds", "cannot connect to the member"])
     #expect(nodes[1].take() == ["asked", "asked"])
   }
 }

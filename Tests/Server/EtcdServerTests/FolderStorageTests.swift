@@ -154,7 +154,7 @@ import Testing
     #expect(error.code == .permissionDenied)
     #expect(
       error.description == """
-        cannot open the data folder /data
+        cannot open the data directory /data
           cause:  cannot create the folder /data/member/snap: Permission denied
           remedy: run etch as the directory's owner, or choose a directory that the current user can write to
         """)

@@ -297,19 +297,14 @@ struct ConfigFileTests {
   }
 
   @Test(
-    "What earlier releases took beyond YAML still works",
+    "A file that is not YAML is refused, as by etcd",
     arguments: [
       "name: a\n\t# b\n\t\ndata-dir: b", "%FOO\nname: a", "--- name: a", "log-outputs:\n- \tb\nname: a",
       "data-dir: &x.y a\nname: *x.y", "name: a\ndata-dir: \"\\ud83d\\ude00\"", "# \u{92}\nname: a # \u{92}",
       "\u{feff}\u{feff}name: a\n\u{feff}data-dir: b",
     ])
-  func liberties(_ text: String) throws { #expect(try read(text).0["name"] == "a") }
-
-  @Test("--initial-cluster can span several lines", arguments: [">-", ">", "|", ""])
-  func longCluster(_ style: String) throws {
-    let (values, _) = try read("initial-cluster: \(style)\n  a=http://a:1,\n  b=http://b:1\nname: b")
-    #expect(try InitialCluster(values.uncheckedSettings.initialCluster).initialMembers.map(\.name) == ["a", "b"])
-    #expect(values["name"] == "b")
+  func invalidYAML(text: String) {
+    #expect(throws: (any Error).self) { try read(text) }
   }
 
   @Test("Anchors, aliases and merge keys are read")

@@ -25,7 +25,7 @@ struct ListenTests {
     for (url, message) in [
       ("http://127.0.0.1:\(taken.port)", "listen tcp 127.0.0.1:\(taken.port): bind: address already in use"),
       ("70000", "URL has no port from 0 to 65535"),
-      ("https://127.0.0.1:1", "the shell's own node doesn't support TLS"),
+      ("https://127.0.0.1:1", "the embedded node has no certificate"),
       ("http://example.com:1", "expected IP in URL for binding"),
     ] {
       let output = try await Program.run(Program.etch, ["--listen", url, "-c", "get a"])

@@ -30,7 +30,7 @@ struct HealthCommandTests {
     let lines = ["put a 1", "lab kill node-3", "put a 2", "status", "status -w ndjson"]
     let output = try await Program.run(Program.etch, ["--nodes", "3", "--keep-going"] + lines.flatMap { ["-c", $0] })
     let rows = output.text.split(separator: "\n").filter { $0.hasPrefix("node-1, ") }
-    #expect(rows.map { $0.components(separatedBy: ", ").count } == [9], "\(output)")
+    #expect(rows.map { $0.components(separatedBy: ", ").count } == [10], "\(output)")
     #expect(output.text.contains(#"{"endpoint":"node-3","name":"node-3","state":"down""#), "\(output)")
   }
 

@@ -39,13 +39,22 @@ import Testing
       ("lab partition node-1", .partition([["node-1"]]), "cut: node-1 | the others\n"),
       (
         "lab delay node-1 node-2 200ms", .delay(.milliseconds(200), from: "node-1", to: "node-2"),
-        "node-1 -> node-2 takes 200ms longer\n"
+        "messages from node-1 to node-2 are delayed by 200ms\n"
       ),
-      ("lab delay node-1 node-2 0s", .delay(.zero, from: "node-1", to: "node-2"), "node-1 -> node-2 takes no longer\n"),
-      ("lab drop node-1 node-2 30%", .drop(0.3, from: "node-1", to: "node-2"), "node-1 -> node-2 loses 30%\n"),
-      ("lab drop node-1 node-2 2.5", .drop(0.025, from: "node-1", to: "node-2"), "node-1 -> node-2 loses 2.5%\n"),
-      ("lab disk node-2 1s", .slowDisk("node-2", by: .seconds(1)), "an fsync of node-2 takes 1s longer\n"),
-      ("lab heal", .heal, "the network is whole\n"),
+      (
+        "lab delay node-1 node-2 0s", .delay(.zero, from: "node-1", to: "node-2"),
+        "messages from node-1 to node-2 are no longer delayed\n"
+      ),
+      (
+        "lab drop node-1 node-2 30%", .drop(0.3, from: "node-1", to: "node-2"),
+        "30% of messages from node-1 to node-2 are dropped\n"
+      ),
+      (
+        "lab drop node-1 node-2 2.5", .drop(0.025, from: "node-1", to: "node-2"),
+        "2.5% of messages from node-1 to node-2 are dropped\n"
+      ),
+      ("lab disk node-2 1s", .slowDisk("node-2", by: .seconds(1)), "each fsync on node-2 is delayed by 1s\n"),
+      ("lab heal", .heal, "removed all network and disk faults\n"),
     ])
   func actions(line: String, action: LabAction, output: String) async throws {
     #expect(try await run(line) == output)
@@ -55,17 +64,20 @@ import Testing
   @Test(
     "Errors name the cause and the remedy",
     arguments: [
-      ("lab stop node-9", "10: no node \"node-9\"\n  remedy: the nodes are node-1, node-2, node-3"),
-      ("lab stop x", "10: no node \"x\"\n  remedy: the nodes are node-1, node-2, node-3"),
-      ("lab stop node-1 x", "17: no node \"x\"\n  remedy: the nodes are node-1, node-2, node-3"),
-      ("lab partition node-1,node-1", "15: node-1 is named twice"),
+      ("lab stop node-9", "10: there is no node named \"node-9\"\n  remedy: the nodes are node-1, node-2, node-3"),
+      ("lab stop x", "10: there is no node named \"x\"\n  remedy: the nodes are node-1, node-2, node-3"),
+      ("lab stop node-1 x", "17: there is no node named \"x\"\n  remedy: the nodes are node-1, node-2, node-3"),
+      ("lab partition node-1,node-1", "15: node-1 is listed more than once"),
       (
         "lab partition node-1|",
-        "15: a group without a node\n  remedy: list at least one node in each group, as in `lab partition a,b|c,d,e`"
+        "15: one of the groups in the partition is empty\n  remedy: list at least one node in each group, as in `lab partition a,b|c,d,e`"
       ),
-      ("lab delay node-1 node-1 5ms", "18: node-1 sends no messages to itself\n  remedy: specify two different nodes"),
+      (
+        "lab delay node-1 node-1 5ms",
+        "18: node-1 is both the source and the destination\n  remedy: specify two different nodes"
+      ),
       ("lab delay node-1 node-2 long", "25: bad time \"long\": expected a duration such as 5s, 1m30s or 500ms"),
-      ("lab drop node-1 node-2 101%", "24: bad percent \"101%\": expected a share such as 30%"),
+      ("lab drop node-1 node-2 101%", "24: invalid percentage \"101%\": expected a value such as 30%"),
       (
         "lab drop node-1 node-2 -5",
         "24: unknown shorthand flag: '5' in -5\n  remedy: if a key or value begins with a dash, put -- before it"

@@ -15,10 +15,10 @@ struct SnapshotFileTests {
     try FileManager.default.createDirectory(atPath: folder.file("member/snap"), withIntermediateDirectories: true)
     for (name, bytes, expected) in [
       ("gz", Data([0x1f, 0x8b, 8]), "gz is compressed with gzip"), ("empty", Data(), "empty is empty"),
-      ("text", Data("hello".utf8), "text is not a snapshot of etcd"),
+      ("text", Data("hello".utf8), "text is not an etcd snapshot"),
       ("cut", whole.prefix(5000), "it ends in the middle of a database page, after 5000 bytes"),
       ("member/snap/db", whole.dropLast(32), "to restore it anyway, pass --skip-hash-check"),
-      ("", nil, "is a data folder, and not a snapshot"), ("member", nil, "Is a directory"),
+      ("", nil, "is a data directory, not a snapshot file"), ("member", nil, "Is a directory"),
     ] as [(String, Data?, String)] {
       try bytes?.write(to: URL(filePath: folder.file(name)))
       let output = try await Program.run(

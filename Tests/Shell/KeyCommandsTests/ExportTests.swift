@@ -47,7 +47,7 @@ struct ExportTests {
     #expect(done > 1000 && done < expected.count)
 
     let rest = expected.count - done
-    let tally = "\(expected.count) keys: \(rest) new, 0 changed, \(done) the same already\n"
+    let tally = "\(expected.count) keys: \(rest) new, 0 changed, \(done) unchanged\n"
     let preview = try await CapturedSession(destination).run("import \(file) --dry-run").output
     // By bytes, because a carriage return at the end of the last key forms one character with the line feed.
     #expect(preview.utf8.suffix(tally.utf8.count + 1).elementsEqual("\n\(tally)".utf8))
@@ -163,7 +163,7 @@ struct ExportTests {
       try Data(bytes).write(to: URL(filePath: file))
       let etcd = try EtcdNode.boot()
       #expect(
-        try await CapturedSession(etcd).run("import \(file)").output == "2 keys: 2 new, 0 changed, 0 the same already\n"
+        try await CapturedSession(etcd).run("import \(file)").output == "2 keys: 2 new, 0 changed, 0 unchanged\n"
       )
       #expect(
         try await RestoredKey.all(on: etcd) == [
@@ -197,13 +197,16 @@ struct ExportTests {
     arguments: [
       ("{\"key\":\"a\",\"value\":\"1\"}\nnonsense", "line 2 of FILE is not JSON"),
       ("{\"value\":\"1\"}", "line 1 of FILE has no key"), ("{\"key\":\"a\"}", "line 1 of FILE has no value"),
-      ("\n{\"key\":\"a\",\"value\":\"1\"", "line 2 of FILE begins JSON that has no end"),
-      ("{\"key\":\"a\",\"value\":\"1\n{}", "line 1 of FILE ends within a string"),
+      ("\n{\"key\":\"a\",\"value\":\"1\"", "line 2 of FILE starts a JSON value that is never closed"),
+      ("{\"key\":\"a\",\"value\":\"1\n{}", "line 1 of FILE has an unterminated string"),
       ("{\"key\":\"a\",\"value\":\"1\",\"lease\":\"x\"}", "line 1 of FILE has a lease that is not an ID"),
-      ("[1]", "line 1 of FILE holds no keys"),
+      ("[1]", "line 1 of FILE contains JSON that is not a key-value record"),
       ("{\"key_base64\":\"*\"}", "line 1 of FILE has a key_base64 that is not Base64"),
       ("{\"kvs\":[{\"key\":\"YQ==\"}]}", "line 1 of FILE has keys without values"),
-      (#"[{"create_revision":2,"key":"YQ==","value":"MQ=="}]"#, "line 1 of FILE could be text or Base64"),
+      (
+        #"[{"create_revision":2,"key":"YQ==","value":"MQ=="}]"#,
+        "line 1 of FILE is ambiguous: the data could be plain text or Base64"
+      ),
     ])
   func malformed(text: String, message: String) async throws {
     let folder = TemporaryFolder()

@@ -158,7 +158,7 @@ struct GrepTests {
 
   @Test(arguments: [
     ("grep -L Pod /r", "could not search 1 key"), ("grep -n hunter2", "flags search: /r/secret"),
-    ("grep -EF x", "cannot be combined"), ("grep -A -1 x", "from 0 on"),
+    ("grep -EF x", "cannot be combined"), ("grep -A -1 x", "0 or greater"),
     (":set patterns on\ngrep x /a[0]", "quote it"),
   ])
   func notesAndErrors(line: String, text: String) async throws {

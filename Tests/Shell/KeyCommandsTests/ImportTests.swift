@@ -21,9 +21,9 @@ struct ImportTests {
   func requests() async throws {
     let etcd = FarEtcd(try EtcdNode.boot())
     let records = (0..<3000).map { ("/dir-\($0 % 150)/\($0)", "v") }
-    #expect(try await run(of: records, on: etcd) == "3000 keys: 3000 new, 0 changed, 0 the same already\n")
+    #expect(try await run(of: records, on: etcd) == "3000 keys: 3000 new, 0 changed, 0 unchanged\n")
     #expect(etcd.counts.ranges == 1)
-    #expect(try await run(of: records, on: etcd) == "3000 keys: 0 new, 0 changed, 3000 the same already\n")
+    #expect(try await run(of: records, on: etcd) == "3000 keys: 0 new, 0 changed, 3000 unchanged\n")
     #expect(etcd.counts.ranges < 30)
   }
 
@@ -43,7 +43,7 @@ struct ImportTests {
     let etcd = withTwoGrants(try EtcdNode.boot())
     let records = (0..<1000).map { ("/\($0.isMultiple(of: 3) ? "a" : "c")/\($0)", "v") }
     _ = try await run(of: records, on: etcd)
-    #expect(try await run(of: records, on: etcd) == "1000 keys: 0 new, 0 changed, 1000 the same already\n")
+    #expect(try await run(of: records, on: etcd) == "1000 keys: 0 new, 0 changed, 1000 unchanged\n")
     #expect(etcd.counts.ranges < 20)
   }
 
@@ -51,7 +51,7 @@ struct ImportTests {
   func grantedDirectory() async throws {
     let etcd = withTwoGrants(try EtcdNode.boot())
     _ = try await run(of: [("/a/x", "1"), ("/a/y", "1")], on: etcd)
-    #expect(try await run("/a --prune", of: [("/a/x", "1")], on: etcd).hasSuffix("1 the same already; 1 deleted\n"))
+    #expect(try await run("/a --prune", of: [("/a/x", "1")], on: etcd).hasSuffix("1 unchanged; 1 deleted\n"))
     await #expect(throws: (any Error).self) { try await run("/b --prune", of: [("/b/x", "1")], on: etcd) }
   }
 

@@ -16,19 +16,19 @@ struct MissingKeyTests {
     let error = await #expect(throws: ShellError.self) { try await captured.run(line) }
     await captured.session.end()
     #expect(error?.status == 4)
-    return error?.message
+    return isTerminal ? error?.inOwnWords.message : error?.message
   }
 
   @Test(
     "On a terminal, the error has the key as typed, and a similar one that exists",
     arguments: [
-      ("get zz", "no key zz; there is /zz"), ("get /one", "no key /one; there is one"),
-      ("get /app", "no key /app; /app/ holds 2 keys: ls /app, get --prefix /app/"),
-      ("get app", "no key app; /app/ holds 2 keys: ls /app, get --prefix /app/"),
-      ("get /zz/", "no key /zz/; there is /zz"), ("get 'no key'", "no key 'no key'"), ("get /", "no key /"),
-      ("log zz", "no key zz; there is /zz"), ("diff zz@2", "no key zz; there is /zz"),
-      ("cp zz a", "no key zz; there is /zz"), ("ls /nope", "/nope/ is empty"),
-      ("ls app", "app/ is empty; /app/ holds 2 keys: ls /app, get --prefix /app/"),
+      ("get zz", "key zz not found; did you mean /zz?"), ("get /one", "key /one not found; did you mean one?"),
+      ("get /app", "key /app not found; /app/ is a directory with 2 keys"),
+      ("get app", "key app not found; /app/ is a directory with 2 keys"),
+      ("get /zz/", "key /zz/ not found; did you mean /zz?"), ("get 'no key'", "key 'no key' not found"),
+      ("get /", "key / not found"), ("log zz", "key zz not found; did you mean /zz?"),
+      ("diff zz@2", "key zz not found; did you mean /zz?"), ("cp zz a", "key zz not found; did you mean /zz?"),
+      ("ls /nope", "/nope/ is empty"), ("ls app", "app/ is empty; /app/ is a directory with 2 keys"),
     ])
   func terminal(line: String, expected: String) async throws {
     #expect(try await message(of: line) == expected)
@@ -37,7 +37,7 @@ struct MissingKeyTests {
   @Test("Scripts get the text of etcdctl v2")
   func script() async throws {
     #expect(try await message(of: "get zz", isTerminal: false) == " 100: Key not found (/zz) [5]")
-    #expect(try await message(of: "rm zz") == " 100: Key not found (/zz) [5]")
+    #expect(try await message(of: "rm zz", isTerminal: false) == " 100: Key not found (/zz) [5]")
   }
 
   @Test(
@@ -53,11 +53,11 @@ struct MissingKeyTests {
     #expect(try await !prompt.type(line + "app").contains("leading slash"))
   }
 
-  @Test("The error for an empty / stays as it was")
+  @Test("An empty / is an error")
   func emptySlash() async throws {
     let captured = CapturedSession(try EtcdNode.boot(), isTerminal: true)
     let error = await #expect(throws: ShellError.self) { try await captured.run("put one 1\nls /") }
-    #expect(error?.message == "/ is empty" && error?.status == 4)
+    #expect(error?.ownMessage == "/ is empty" && error?.status == 4)
   }
 
   @Test("A key that is missing at an earlier revision is reported with that revision")

@@ -44,7 +44,7 @@ struct UndoTests {
       #expect(try await pairs() == before, "\(line)")
     }
     captured.session.console.flush()
-    #expect(captured.sink.output.hasSuffix("- /new\ntook back put: 1 key\n~ /a\ntook back put: 1 key\n"))
+    #expect(captured.sink.output.hasSuffix("- /new\nundid `put`: 1 key\n~ /a\nundid `put`: 1 key\n"))
   }
 
   @Test("It never skips over a command that it cannot take back")
@@ -52,7 +52,7 @@ struct UndoTests {
     let lease = try await etcd.leaseGrant(.with { ($0.id, $0.ttl) = (7, 600) }).id
     try await run("put /m 1 --lease \(lease)", "put /k new", "lease revoke \(lease)")
     let error = await #expect(throws: ShellError.self) { try await run("undo") }
-    #expect(error?.message == "lease revoke cannot be taken back")
+    #expect(error?.message == "`lease revoke` cannot be undone")
     #expect(try await pairs() == ["/k=new"])
     try await run("undo --partial")
     #expect(try await pairs() == ["/k=new"])
@@ -66,11 +66,13 @@ struct UndoTests {
     try await run("put /t x --lease 7", "del /t")
     _ = try await etcd.leaseRevoke(.with { $0.id = 7 })
     var error = await #expect(throws: ShellError.self) { try await run("undo") }
-    #expect(error?.message == "the lease of /t has ended, so the key would never expire")
+    #expect(
+      error?.message
+        == "cannot undo the last write: the lease of /t no longer exists, so the restored key would never expire")
     try await run("put /u old", "put /u x --lease 8")
     _ = try await etcd.leaseRevoke(.with { $0.id = 8 })
     error = await #expect(throws: ShellError.self) { try await run("undo") }
-    #expect(error?.message == "/u has ended with its lease since")
+    #expect(error?.message == "cannot undo the last write: /u has expired")
     #expect(try await pairs() == [])
   }
 
@@ -79,7 +81,7 @@ struct UndoTests {
     try await run("put /a 1", "put /b 1", "del --prefix /")
     _ = try await etcd.put(PutRequest("/b", "theirs"))
     let error = await #expect(throws: ShellError.self) { try await run("undo") }
-    #expect(error?.message == "/b has been written again since")
+    #expect(error?.message == "cannot undo the last write: /b was modified afterwards")
     #expect(try await pairs() == ["/b=theirs"])
   }
 
@@ -89,7 +91,7 @@ struct UndoTests {
     _ = try await etcd.deleteRange(.with { $0.key = "/x".data })
     try await run("txn if version(/x) = 0 then del /x")
     let error = await #expect(throws: ShellError.self) { try await run("undo") }
-    #expect(error?.message == "this session has no write to take back")
+    #expect(error?.message == "there is nothing to undo in this session")
     #expect(try await pairs() == [])
   }
 
@@ -137,6 +139,6 @@ struct UndoTests {
     let revision = try await etcd.currentRevision()
     _ = try await etcd.compact(.with { $0.revision = revision })
     let error = await #expect(throws: ShellError.self) { try await run("undo") }
-    #expect(error?.message == "put can no longer be taken back")
+    #expect(error?.message == "`put` can no longer be undone")
   }
 }

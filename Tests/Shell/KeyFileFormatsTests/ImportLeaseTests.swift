@@ -35,7 +35,7 @@ struct ImportLeaseTests {
     #expect(error?.message == "these keys would never expire: /k/lock" && etcd.revision == 1)
 
     let skipped = try await CapturedSession(etcd).run(line + " --allow-incomplete")
-    #expect(skipped.output.hasPrefix("2500 keys: 2500 new, 0 changed, 0 the same"))
+    #expect(skipped.output.hasPrefix("2500 keys: 2500 new, 0 changed, 0 unchanged"))
     #expect(skipped.errors.contains("skipped 1 key whose lease has ended: /k/lock\n"))
     try await CapturedSession(etcd).run(line + " --exclude lock")
     #expect(try await lock(on: etcd) == nil)

@@ -30,7 +30,7 @@ struct ImportPruneTests {
     let line = "import %f.yaml --into /app --prune"
     let pruned = try await after(line, ["f.yaml": "a: 2\nc: 3\n"])
     #expect(pruned.keys == "/app=0 /app/a=2 /app/c=3 /apple=1")
-    #expect(pruned.output == "2 keys: 1 new, 0 changed, 1 the same already; 1 deleted\n")
+    #expect(pruned.output == "2 keys: 1 new, 0 changed, 1 unchanged; 1 deleted\n")
     #expect(pruned.errors == "deleted: /app/b\n")
     #expect(try await after(line + "\nundo", isTyped: true).keys == Aftermath.untouched)
     #expect(try await after("diff --with %f.yaml --into /app --prune --keys-only").output == "+ /app/c\n- /app/b\n")
@@ -48,7 +48,7 @@ struct ImportPruneTests {
     let refused = try await after(
       puts + "import \(flags)", ["f.yaml": "a: 2\ny: 2\n"])
     #expect(refused.keys.contains("/app/b=1 /app/x=1 /app/y=1"))
-    #expect(refused.errors.contains("Error: %f.yaml has other values for keys with a lease: /app/y\n"))
+    #expect(refused.errors.contains("Error: %f.yaml would change keys that are attached to a lease: /app/y\n"))
     let review = try await after(puts + "diff --keys-only --with \(flags)")
     #expect(
       review.output.hasSuffix("~ /app/y\n- /app/b\n") && review.errors.contains("Error: the import would be refused"))
@@ -109,16 +109,17 @@ struct ImportPruneTests {
     "An empty, cut or foreign source prunes nothing, nor does a line without a target",
     arguments: [
       ("", "--into /app", "is empty"), ("{}", "--into /app", "is empty"), ("# a: 1", "--into /app", "has no keys"),
-      (#"{"a": "2","#, "--into /app", "has no end"), (#"{"message": "Not Found"}"#, "--into /app", "no key in common"),
+      (#"{"a": "2","#, "--into /app", "is never closed"),
+      (#"{"message": "Not Found"}"#, "--into /app", "no key in common"),
       (#"{"kvs":[{"key":"L2FwcC9h","value":"MQ=="}],"more":true,"count":2}"#, "/app", "only 1 of 2 keys"),
-      (#"{"key":"/app/a","value":"9"}"# + "\n" + #"{"error":"the export was cut short""#, "/app", "has no end"),
+      (#"{"key":"/app/a","value":"9"}"# + "\n" + #"{"error":"the export was cut short""#, "/app", "is never closed"),
       ("/app/a: 9", "/app/a /app/b", "no key at or below /app/b"),
       ("/app/a: 9", "--strip /ap --into /app", "no key below"),
       ("/app/a: 2\n/app/b: 1", "--into /app", "`--strip /app/` to keep"),
       ("a: 2\n---\nc: 1", "--into /app", "a second document"), ("a=2\0\0", "--into /app", "a zero byte"),
       ("a: 9", "--into /app/", "must not end in a slash"), ("a: 9", "/app --salvage", "cannot be combined"),
       ("/app/a: 9", "/app/", "specify it as '/app/*'"), ("a: 9", "a --into /app", "such as /app/a"),
-      ("a: 9", "", "needs a target"), ("a: 9", "--into ''", "needs a target"),
+      ("a: 9", "", "--prune needs"), ("a: 9", "--into ''", "--prune needs"),
       ("a: 9", "--into /", "keys in every directory"),
       ("a: 9", "--into /app/$none", "a variable is empty"),
       ("a=2\0\n", "--into /app --allow-incomplete", "a zero byte"), ("a: 5", "--into /app", "not end with a newline"),
@@ -181,7 +182,7 @@ struct ImportPruneTests {
     let export = "export /app/ %d --strip /app --format folder"
     #expect(try await after(export, ["d/b/.keep": ""]).errors.contains("may be incomplete"))
     let refused = try await after("import %d --into /app --prune")
-    #expect(refused.errors.contains("has not finished") && refused.keys == Aftermath.untouched)
+    #expect(refused.errors.contains("unfinished export") && refused.keys == Aftermath.untouched)
     try FileManager.default.removeItem(atPath: folder.file("d/b"))
     #expect(try await after(export + "\nimport %d --into /app --prune").errors == "")
   }
@@ -268,7 +269,7 @@ struct ImportPruneTests {
     let path = folder.file("f.env")
     let result = try await CapturedSession(etcd).run(
       "export /e/ \(path) --strip /e --format env\nimport \(path) --into /e")
-    #expect(result.errors.contains("dotenv libraries") && result.output.hasSuffix("1 the same already\n"))
+    #expect(result.errors.contains("dotenv libraries") && result.output.hasSuffix("1 unchanged\n"))
   }
 
   @Test("A folder's hidden files are no keys, and a single line loses its line end")
@@ -277,14 +278,15 @@ struct ImportPruneTests {
     let read = try await after("import %d --into /d", files)
     #expect(read.keys.hasSuffix("/apple=1 /d/e/y=2 /d/x=1 /d/z=a\nb\n") && read.errors == "")
     try FileManager.default.createSymbolicLink(atPath: folder.file("d/link"), withDestinationPath: "../secret")
-    #expect(try await after("import %d --into /d").errors.contains("leads out of the folder"))
-    #expect(try await after("export /app/ %d --strip /app --format folder --prune").errors.contains("is a link"))
+    #expect(try await after("import %d --into /d").errors.contains("points outside the directory"))
+    #expect(
+      try await after("export /app/ %d --strip /app --format folder --prune").errors.contains("is a symbolic link"))
   }
 
   @Test("An export deletes a folder's other files only with --prune, and never all of them unasked")
   func writesFolder() async throws {
     let line = "export /app/ %d --strip /app --format folder"
-    #expect(try await after(line, ["d/e/old": "1", "d/.gitkeep": ""]).errors.contains("not among the keys: e/old"))
+    #expect(try await after(line, ["d/e/old": "1", "d/.gitkeep": ""]).errors.contains("an exported key: e/old"))
     #expect(try await after(line + " --prune").errors.contains("would delete every file: e/old"))
     #expect(try folder.read("d/e/old") == "1")
     #expect(try await after(line + " --prune", ["d/a": "0"]).errors == "deleted files: e/old\n")

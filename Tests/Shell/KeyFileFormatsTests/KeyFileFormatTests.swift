@@ -103,26 +103,31 @@ struct KeyFileFormatTests {
   @Test(
     "A file with an error writes nothing",
     arguments: [
-      ("a.yaml", "a/b: 1\na:\n  b: 2", "line 3 of FILE gives a/b a second value: the first value is on line 1"),
+      (
+        "a.yaml", "a/b: 1\na:\n  b: 2",
+        "line 3 of FILE repeats the key a/b with a different value: the first value is on line 1"
+      ),
       ("a.yaml", "a:\n\tb: 2", "line 2 of FILE is not YAML: the line is indented with a tab"),
       ("a.yaml", "a: 1\nb: !vault c", "the tag is unknown"),
       ("a.yaml", "a: 1\nb: {{ c }}", "a key must be a text"),
-      ("a.yaml", "apiVersion: v1\nkind: Pod\nmetadata: {name: a}", "begins a Kubernetes manifest"),
+      ("a.yaml", "apiVersion: v1\nkind: Pod\nmetadata: {name: a}", "start of a Kubernetes manifest"),
       ("a.json", "{\n\"a\": 1,\n}", "line 3 of FILE is not JSON"), ("a.json", #"{"a":"\ud83d"}"#, "not valid Unicode"),
-      ("a.json", "{\"a\":1}\n{\"b\":1}", "line 2 of FILE follows a map"),
+      ("a.json", "{\"a\":1}\n{\"b\":1}", "line 2 of FILE has more JSON after"),
       ("a.json", #"{"a":1,"":2}"#, "has an empty key"),
       ("a.env", "a=1\nb", "line 2 of FILE is not NAME=VALUE"),
       ("a.env", "a=1\nb='2\nc=3", "line 2 of FILE has a quote"),
       ("a.csv", "a,1\nb,2", "has no header"), ("a.csv", "key,value\na,1\nb,1,5", "line 3 of FILE has more cells"),
-      ("a.csv", "key,value\na,1\nb", "line 3 of FILE has fewer cells"), ("a.csv", "key,value\na,\"1", "never closed"),
-      ("a", #"{"key":"a","value":"1","ttl":30}"#, "gives a a ttl"), ("a", "some words", "can't be told"),
+      ("a.csv", "key,value\na,1\nb", "line 3 of FILE has fewer cells"), ("a.csv", "key,value\na,\"1", "unclosed quote"),
+      ("a", #"{"key":"a","value":"1","ttl":30}"#, "sets a ttl field"), ("a", "some words", "cannot detect the format"),
       ("a.csv", "```\nkey,value\n```", "Markdown"), ("a.json", "// a\n{}", "JSON does not allow comments"),
       ("a.yaml", "a: 1\nb:\u{a0}2", "no-break space"),
       ("a", #"[{"key":"YQ==","value":"MQ=="}]"#, "looks like Base64"),
-      ("a.yaml", "a: 1\n---\nspring.profiles: dev\nb: 2", "line 3 of FILE begins a profile of Spring"),
+      ("a.yaml", "a: 1\n---\nspring.profiles: dev\nb: 2", "line 3 of FILE starts a Spring profile"),
       ("a.yaml", "k: &an:chor value", "begins with &"), ("a.yaml", "{?foo: bar}", "begins with ?"),
-      ("a.env", "export A=1 B=2", "sets a second variable"), ("a.properties", #"a=\u12"#, "four hexadecimal digits"),
-      ("a.properties", #"a=\ud83d"#, "half of a character"), ("a.properties", "<<<<<<< HEAD\na=1", "conflict of git"),
+      ("a.env", "export A=1 B=2", "sets more than one variable"),
+      ("a.properties", #"a=\u12"#, "four hexadecimal digits"),
+      ("a.properties", #"a=\ud83d"#, "unpaired UTF-16 surrogate"),
+      ("a.properties", "<<<<<<< HEAD\na=1", "git conflict marker"),
       ("a.toml", "[server]\nport = 1", "FILE is TOML"), ("a.conf", "a=1\n[server]\nport=1", "FILE is INI or TOML"),
       ("a.properties", "<!DOCTYPE html>\n<p>", "FILE is XML or HTML"), ("a", "\"ClusterID\" : 1\n", "-w fields"),
       ("a", #"{"Header":{"revision":2},"Events":[{"kv":{"key":"L2E="}}]}"#, "a list of changes"),
@@ -264,7 +269,7 @@ struct KeyFileFormatTests {
     let error = await #expect(throws: ShellError.self) {
       try await CapturedSession(etcd).run("put b $'\\xff'\nexport b --format json")
     }
-    #expect(error?.message == "b has bytes that are not UTF-8, which a JSON map can't hold")
+    #expect(error?.message == "b contains binary data, which --format json cannot store")
     await etcd.close()
     #expect(
       try await imported(#"{"key":"a","value":"1"}"#.utf8, named: "a", "--format json").keys == [

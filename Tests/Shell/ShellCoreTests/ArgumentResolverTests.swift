@@ -69,14 +69,14 @@ struct ArgumentResolverTests {
     #expect(try await Aftermath("cd /app/x\nls ..@2", isTyped: true).output == "/app/a\n")
   }
 
-  @Test("A wildcard from a variable is literal, unless the variable is the whole name")
+  @Test("A wildcard from a variable is literal")
   func wildcards() async throws {
     let folder = TemporaryFolder()
     let start = "export '' \(folder.file("f"))\ndel --prefix ''\n"
     #expect(try await Aftermath(start + "let n = echo *\ncd /app\nimport \(folder.file("f")) $n/").keys == "")
     #expect(try await Aftermath(start + "let n = echo *\nimport \(folder.file("f")) /app/$n").keys == "")
     let whole = try await Aftermath(start + "let n = echo [ab]\ncd /app\nimport \(folder.file("f")) $n")
-    #expect(whole.keys == "/app/a=2 /app/b=1" && whole.errors.contains("treated as a wildcard pattern"))
+    #expect(whole.keys == "")
   }
 
   @Test("log and diff end at the revision of at")

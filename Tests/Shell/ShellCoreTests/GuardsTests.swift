@@ -42,7 +42,7 @@ struct GuardsTests {
     var refusal: String {
       switch self {
       case .readOnly: "this session is read-only"
-      case .past: "this session reads revision 2"
+      case .past: "past revision 2"
       case .every, .explain: "`every` can only run read-only commands"
       }
     }
@@ -60,7 +60,7 @@ struct GuardsTests {
       let plain = try await run(line, on: etcd)
       let parsed = try Line(try Tokenizer.statements(in: line)[0], table, Settings()).command.get()
       let effects = parsed.allEffects
-      #expect(!plain.said.contains("may only read"), "\(line) writes, and the table says that it doesn't")
+      #expect(!plain.said.contains("only allowed to read"), "\(line) writes, and the table says that it doesn't")
       // A renewal changes nothing that could be taken back.
       let isRecorded =
         plain.session.withWriteLog { $0.journal.last(wholeLine: false) } != nil || name == "lease keep-alive"

@@ -35,9 +35,9 @@ struct LineReaderTests {
   }
 
   @Test(
-    "Lines of existing scripts keep their words",
+    "A ! takes the rest of the line only where a command can begin",
     arguments: [
-      ("time ! 'ls -l' > f", ["time", "!", "ls -l", ">", "f"]), ("let x = ! ls -l", ["let", "x", "=", "!", " ls -l"]),
+      ("time ! 'ls -l' > f", ["time", "!", " 'ls -l' > f"]), ("let x = ! ls -l", ["let", "x", "=", "!", " ls -l"]),
       ("alias l ! 'ls -l' | wc", ["alias", "l", "!", "ls -l", "|", "wc"]),
       ("assert --fails-with !x get k", ["assert", "--fails-with", "!x", "get", "k"]),
       ("assert value(k) != 1", ["assert", "value(k)", "!=", "1"]),

@@ -197,7 +197,7 @@ struct RedirectionTests {
       try await captured.run("top 0.01 | head -n 2 | grep -c ^ > \(file)")
       #expect(try String(contentsOfFile: file, encoding: .utf8) == "2\n")
       let error = await #expect(throws: ShellError.self) { try await captured.run("browse / > \(file)") }
-      #expect(error?.message == "browse needs a terminal that can move its cursor")
+      #expect(error?.message == "browse needs a terminal that supports full-screen output")
       #expect(error?.remedy == "use `ls` or `tree` to list the keys")
       await captured.session.end()
     }

@@ -123,7 +123,7 @@ struct ScriptTests {
     try "source \(inner)\n".data.write(to: URL(filePath: inner))
     let endless = try await runScript("source \(inner)")
     #expect(endless.0 == 1)
-    #expect(endless.errors.contains("sources itself"))
+    #expect(endless.errors.contains("nested 20 levels deep"))
   }
 
   @Test("A transaction sourced at a prompt does not run when a comparison cannot be read")
@@ -195,11 +195,11 @@ struct ScriptTests {
     let (status, _, errors) = try await runScript(":set readonly on\nget --prefix b\nput a 1")
     #expect(status == 4)
     #expect(
-      errors == "script:3:1: put may write, and this session is read-only\n  "
+      errors == "script:3:1: put can modify the cluster, but this session is read-only\n  "
         + "remedy: to allow writes, turn off read-only mode\n  run: :set readonly off\n")
     // It writes to another cluster, but is refused as well.
     let mirror = try await runScript(":set readonly on\nmake-mirror 127.0.0.1:1")
-    #expect(mirror.errors.hasPrefix("script:2:1: make-mirror may write, and this session is read-only\n"))
+    #expect(mirror.errors.hasPrefix("script:2:1: make-mirror can modify the cluster, but this session is read-only\n"))
   }
 
   @Test("At the end of a script, its watches have shown everything that was written")

@@ -76,6 +76,6 @@ struct HelpSearchTests {
   @Test("A word that no command has is unknown")
   func unknown() {
     let error = #expect(throws: ShellError.self) { try HelpPage(table: .standard).text(for: [Word("xylophone")]) }
-    #expect(error?.message == "unknown command \"xylophone\"")
+    #expect(error?.message == "there is no help on \"xylophone\"")
   }
 }

@@ -30,7 +30,8 @@ struct PromptLoopRemoteTests {
       let output = try await Program.run(
         Program.etch, arguments + ["put", "/x", "1"], environment: ["HOME": home.path])
       #expect(
-        output.status == 4 && output.errorText.contains("put may write, and this session is read-only"), "\(output)")
+        output.status == 4 && output.errorText.contains("put can modify the cluster, but this session is read-only"),
+        "\(output)")
     }
     #expect(try await prod.etcdctl("get", "--prefix", "").text == "/y\n1\n")
   }
@@ -57,6 +58,6 @@ struct PromptLoopRemoteTests {
     let written = try await count()
     #expect(Int(account.1) == written)
     let rest = try await Program.run(Program.etch, ["--endpoints", etcd.clientURL, "import", file])
-    #expect(rest.text == "20000 keys: \(20_000 - written) new, 0 changed, \(written) the same already\n")
+    #expect(rest.text == "20000 keys: \(20_000 - written) new, 0 changed, \(written) unchanged\n")
   }
 }

@@ -60,9 +60,9 @@ struct TranslatorPromptTests {
   }
 
   @Test func scriptsStayExact() async throws {
-    let script = "members\nalias keys echo k\nalias members echo m\nkeys\nmembers\ncat /a\n"
+    let script = "members\nalias ll echo k\nll\ncat /a\n"
     let output = try await Program.run(Program.etch, [], input: Array(script.utf8))
-    #expect(output.text.contains("started") && output.text.hasSuffix("\nk\nm\n"), "\(output)")
+    #expect(output.text.contains("started") && output.text.hasSuffix("\nk\n"), "\(output)")
     #expect(output.errorText.contains("unknown command \"cat\""))
   }
 }

@@ -35,8 +35,8 @@ import Testing
   func nothingSelected() async throws {
     for (line, reason) in [
       ("import b.db /app", "has no key at or below /app"), ("import b.db ''", "one of the key arguments is empty"),
-      ("diff /app --with b.db", "neither side has a key"), ("import context:none", "no context none"),
-      ("import .", "is not the data folder of a member"),
+      ("diff /app --with b.db", "no key matches /app"), ("import context:none", "no context named none"),
+      ("import .", "is not an etcd data directory"),
     ] {
       let output = try await folder.etch(lines: "put /apple 1", "snapshot save b.db", line)
       #expect(output.status != 0 && output.errorText.contains(reason), "\(line): \(output)")

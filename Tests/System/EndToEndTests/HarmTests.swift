@@ -72,6 +72,6 @@ import Testing
       "--nodes", "1", "-c", "put a 1", "-c", "snapshot save \(folder.file("b"))", "-c",
       "snapshot restore \(folder.file("b")) --data-dir \(folder.file("d")) --mark-compacted --bump-revision \(Int64.max - 2)"
     )
-    #expect(output.errorText.contains("cannot be raised"), "\(output)")
+    #expect(output.errorText.contains("cannot be increased"), "\(output)")
   }
 }

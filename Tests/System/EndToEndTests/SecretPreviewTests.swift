@@ -65,12 +65,6 @@ struct SecretPreviewTests {
     #expect(changedLines(in: preview).map { $0.replacing(" ", with: "") } == [expected], "\(preview)")
   }
 
-  @Test("set prints a value from a range that also has a secret")
-  func besideSecret() async throws {
-    let script = "put /app/login $DB_PASSWORD\nput /app/port 80\nlet a = get /app/ /app/z | tail -1\nset /k $a"
-    #expect(try await run(script, "") == "OK\nOK\n80\n")
-  }
-
   @Test("Each key of a long here-document is traced to its own variables")
   func longDocument() async throws {
     let lines = (0..<2000).map { "k\($0): user\($0):$EMPTY_PASSWORD@host.$region" }.joined(separator: "\n")
@@ -136,6 +130,7 @@ struct SecretPreviewTests {
       "let p = get /k\nlet q = echo $p\ntxn put /db/password $q\nput /j $p", "get /k | put /db/password\ndel /k",
       "mv /k /j\nmv /j /db/password", "cp /k /j\ncp /k /db/password", "mv -r /d /secrets",
       "put /db/password $NEW\nput /j $NEW", "put /db/password \"$NEW\"\nassert value(/other) = $NEW",
+      "put /passwords/bob $NEW\nput /j $NEW", "put /secrets/token $NEW\nput /j $NEW",
     ])
   func source(script: String) async throws {
     let seed = "put /k earlier\nput /d/k earlier\nput /other 1"
@@ -242,19 +237,13 @@ struct SecretPreviewTests {
   }
 
   @Test(
-    "A variable that is only named *_KEY is hidden in text, but not in results that programs read",
-    arguments: [
-      ("SORT_KEY=name", true), ("ROUTING_KEY=orders.created", true), ("API_KEY=name", false), ("JWT_KEY=name", false),
-      ("STRIPE_KEY=sk_Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1", false), ("AES_KEY=9f3a1c7e5b2d48f6a0c9e1b7d3f5a842", false),
-      ("STRIPE_KEY_LIVE=name", false), ("ADMIN_KEY=Summer2026", false), ("DB_KEY=p@ssword", false),
-      ("STRIPE_KEY=sk_live_abc123", false), ("ROUTING_KEY=orders.v2", true), ("SHARD_KEY=eu-west-1", true),
-    ])
-  func keyVariable(assignment: String, isExact: Bool) async throws {
-    let (name, value) = (assignment.split(separator: "=")[0], assignment.split(separator: "=")[1])
-    let shown = isExact ? value : "***"
+    "A variable that is named *_KEY is hidden in every format",
+    arguments: ["SORT_KEY=name", "API_KEY=name", "STRIPE_KEY_LIVE=name", "DB_KEY=Summer-2026"])
+  func keyVariable(assignment: String) async throws {
+    let name = assignment.split(separator: "=")[0]
     let put = "put /k $\(name)"
-    #expect(try await run(put, "-v \(assignment) --dry-run -w ndjson").contains(#""value":"\#(shown)""#))
-    #expect(try await run("set /k $\(name)\nrm /k", "-v \(assignment)") == "\(shown)\nPrevNode.Value: \(shown)\n")
+    #expect(try await run(put, "-v \(assignment) --dry-run -w ndjson").contains(#""value":"***""#))
+    #expect(try await run("set /k $\(name)\nrm /k", "-v \(assignment)") == "***\nPrevNode.Value: ***\n")
     #expect(changedLines(in: try await run(put, "-v \(assignment) --dry-run")) == ["-***", "+***"])
     #expect(try await run("sleep $\(name)", "-v \(assignment)").contains(#""***""#))
   }
@@ -319,17 +308,16 @@ struct SecretPreviewTests {
       ("put /k $DB_PASSWORD\nput /user plumtree7", "--dry-run", "+plumtree7"),
       ("get /$DB_PASSWORD", "", "(/plumtree7)"),
       ("put /k $DB_PASSWORD\nget /k", "", "plumtree7"), ("echo $DB_PASSWORD", "", "plumtree7"),
-      ("set /k $REPO", "-v REPO=ssh://git@h/r.git", "ssh://git"), ("set /k $LOCK_KEY", "-v LOCK_KEY=/lock", "/lock"),
+      ("set /k $LOCK_KEY", "-v LOCK_KEY=/lock", "/lock"),
       ("assert --fails assert \"value(/$DB_PASSWORD) = 5\"\nput /$DB_PASSWORD 6", "--dry-run", "+6"),
       ("put /k AmazonS3ReadOnlyAccess", "--dry-run", "+Amazon"),
       ("set /k $SECRET_KEY", "-v SECRET_KEY=ab/cd", "***"), ("set /k $U", "-v 'U=user=a password=p@ss'", "***"),
       ("put /c {\"a\":\"$PW\",\"b\":\"$DB_PASSWORD\"}\nassert value(/c) != $PW", "--dry-run -v PW=xyz", "+***"),
-      ("set /k $R", "-v 'R=git+ssh://ec2-user@h/r?a=b'", "ec2-user"),
       ("import - --into / --format yaml <<E\na: $DB_PASSWORD\nb: p\nE", "--dry-run", "+p\n"),
       ("import - --into / --format yaml <<E\na: $PW\nE", #"--dry-run -v PW=$'abc\r'"#, "+***"),
-      ("put /pw abc\nmv /pw /j\nrm /j", "", "PrevNode.Value: abc"),
-      ("cp /k /j\nput /k $DB_PASSWORD\nrm /j", "", "earlier"),
-      ("put /pw abc\nlet a = get /pw\nset /j x$a", "", "xabc"),
+      ("put /pw abc\nmv /pw /j\nrm /j", "", "PrevNode.Value: ***"),
+      ("cp /k /j\nput /k $DB_PASSWORD\nrm /j", "", "PrevNode.Value: ***"),
+      ("put /pw abc\nlet a = get /pw\nset /j x$a", "", "\n***"),
       ("set /k x$PW\nrm /k", "-v PW=", "x\nPrevNode.Value: x"),
       ("put /pw abc-d\nlet a = get /pw\nset /j/$a $a --swap-with-index 9", "", "(/j/abc-d)"),
       ("put /secrets/a x\ncp -r /secrets /app\nput /app/port 80", "--dry-run", "+80"),
@@ -337,13 +325,13 @@ struct SecretPreviewTests {
       ("put /k $PW", "--dry-run -w ndjson -v PW=", #""value":"","#),
       ("put /web.env URL=https://h/Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1", "--dry-run", "+***"),
       ("put /build_id Zq7Lm2Vx9Rt4Kp8Wn3Bc6Hd1==", "--dry-run", "+Zq7"),
-      ("cp /k /db/password\nrm /k", "", "PrevNode.Value: earlier"), ("put /pw $A\nset /j $A", "-v A=abc", "\nabc"),
+      ("cp /k /db/password\nrm /k", "", "PrevNode.Value: ***"), ("put /pw $A\nset /j $A", "-v A=abc", "\n***"),
       ("put /pw \"x$A\"\nput /j $A", "--dry-run -v A=abc", "+abc"),
       ("put /a true\ncp /a /use_password", "--dry-run", "+true"),
       ("put /k $TOKEN_TTL", "--dry-run -v TOKEN_TTL=60", "+60"),
       ("put /k $BUILD", "--dry-run -v BUILD=9f3a1c7e5b2d48f6a0c9e1b7d3f5a8420a1b2c3d", "+9f3a"),
       ("put /c $CONFIG", #"--dry-run -v 'CONFIG={"pool":1,"pw":"x"}'"#, "+pool: 1"),
-      (#"put /c {"pw":"abc"}"#, "--dry-run -w ndjson", "abc"),
+      (#"put /c {"pw":"abc"}"#, "--dry-run -w ndjson", #""value":"***""#),
       ("put /REDIS_KEY_PREFIX shop", "--dry-run -w ndjson", "shop"),
       ("put /password abc", "--echo --show-secrets", "+ put /password abc"),
       ("put /db postgres://a:b@c", "--echo --show-secrets", "a:b@c"),

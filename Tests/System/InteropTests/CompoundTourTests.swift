@@ -86,7 +86,7 @@ struct CompoundTourTests {
       script,
       ["730 keys moved", "600 keys copied", "SUCCESS", "400", "OK", "330"] + restored + [
         "+ … and 325 more", "took back del: 330 keys", "1 key reverted to revision 1041",
-        "730 keys: 130 new, 0 changed, 600 the same already", "330 keys reverted to revision \(revision)",
+        "730 keys: 130 new, 0 changed, 600 unchanged", "330 keys reverted to revision \(revision)",
       ])
   }
 

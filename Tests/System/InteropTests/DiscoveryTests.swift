@@ -50,7 +50,7 @@ struct DiscoveryTests {
         "cause:  the domain has no SRV record _etcd-client-ssl._tcp or _etcd-client._tcp"), "\(missing)")
     let insecure = try await run(
       Program.etch, ["--discovery-srv", "one.test", "--insecure-discovery=false", "get", "a"])
-    #expect(insecure.errorText.contains("the SRV records of one.test name no endpoint with TLS"), "\(insecure)")
+    #expect(insecure.errorText.contains("the SRV records of one.test do not list any TLS endpoints"), "\(insecure)")
   }
 }
 

@@ -40,7 +40,7 @@ import Testing
     for (command, status) in [(["status"], 5), (["health", "0.1s"], 3), (["cluster-health"], 5)] {
       let report = try await etch(["--endpoints", address] + command)
       #expect(report.status == status && report.text.contains("the cluster's health is unknown"), "\(report)")
-      let reason = command == ["cluster-health"] ? "a proxy hides the members" : "the endpoint is a proxy"
+      let reason = "the endpoint is a proxy"
       #expect((report.text + report.errorText).contains(reason), "\(report)")
     }
     // The proxy's advertised address is verified like a member's.

@@ -80,8 +80,8 @@ import Testing
         -pods/shop/web
         +newer
         1
-        \(plan)5 keys: 4 new, 1 changed, 0 the same already
-        5 keys: 4 new, 1 changed, 0 the same already
+        \(plan)5 keys: 4 new, 1 changed, 0 unchanged
+        5 keys: 4 new, 1 changed, 0 unchanged
         \(expected.joined())undoing
 
         """

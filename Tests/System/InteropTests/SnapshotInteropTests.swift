@@ -55,7 +55,7 @@ import Testing
     changed[changed.count / 2] ^= 1
     try changed.write(to: URL(fileURLWithPath: path))
     let output = try await etch("snapshot", "status", path)
-    #expect(output.errorText.contains("does not match its SHA-256: it is damaged or was cut short"), "\(output)")
+    #expect(output.errorText.contains("is damaged or truncated"), "\(output)")
     #expect(output.status == 1 && output.stdout.isEmpty)
 
     try whole.prefix(whole.count - 32 - 4096).write(to: URL(fileURLWithPath: path))

@@ -28,7 +28,7 @@ extension Diagnosis {
   func show(for invocation: Invocation, withCertificates: Bool = false) throws {
     let console = invocation.console
     let showsNames = invocation.personReadsResults || invocation.showsTypedTables
-    try invocation.show(showsNames ? membersForPerson : members(isForProgram: false))
+    try invocation.show(showsNames ? membersForPerson : members(Self.textColumns, isForProgram: false))
     console.writeLine("")
     if invocation.personReadsResults {
       // Certificate dates are omitted for an unhealthy cluster, to leave room for the findings.
@@ -79,10 +79,18 @@ extension Diagnosis {
 
   /// The table of members, with one row for each endpoint and for each member that has no endpoint.
   ///
-  /// - Parameter isForProgram: adds the revision, the state and the latencies, and allows only Boolean values in `leader`.
+  /// - Parameter isForProgram: adds the state and the latencies, and allows only Boolean values in `leader`.
   func members(isForProgram: Bool) -> Records {
-    var columns = ["endpoint", "leader", "term", "index", "lag", "size", "quota", "alarms", "version", "name"]
-    if isForProgram { columns += ["revision", "in use", "state", "learner", "read ms", "write ms"] }
+    var columns = Self.textColumns + ["revision", "in use"]
+    if isForProgram { columns += ["state", "learner", "read ms", "write ms"] }
+    return members(columns, isForProgram: isForProgram)
+  }
+
+  private static let textColumns = [
+    "endpoint", "leader", "term", "index", "lag", "size", "quota", "alarms", "version", "name",
+  ]
+
+  private func members(_ columns: [String], isForProgram: Bool) -> Records {
     let rows = observation.shownProbes.map { probe in
       let fields = fields(of: probe, isForProgram: isForProgram)
       return columns.map { fields[$0, default: .nothing] }

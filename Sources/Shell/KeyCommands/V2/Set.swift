@@ -183,7 +183,12 @@ private struct V2Writer {
     }
     switch try await invocation.etcd.delete(key, when: condition) {
     case .done(let response):
-      try await invocation.show(.deleteRange(response)) {
+      // A real deletion's JSON is etcd's exact response, but that of a dry run is a preview.
+      var shown = response
+      for index in shown.prevKvs.indices where invocation.session.settings.writes.isDryRun {
+        if hides(shown.prevKvs[index].value, at: key) { shown.prevKvs[index].value = Data(Secrets.mask.utf8) }
+      }
+      try await invocation.show(.deleteRange(shown)) {
         var heading = "PrevNode.Value: "
         if invocation.personReadsResults {
           let deletion = "deleted \(Quoting.name(key, isKey: true))"

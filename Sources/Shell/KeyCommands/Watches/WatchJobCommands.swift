@@ -84,6 +84,7 @@ extension Invocation {
   /// The " to run PROGRAM" suffix of a background job's title, which tells similar jobs apart.
   func jobSuffix(running program: [String]) -> String {
     guard isBackground, !program.isEmpty else { return "" }
-    return " to run " + program.map { Quoting.quoted(Array($0.utf8)) }.joined(separator: " ").truncated(to: 40)
+    let line = program.map { Quoting.quoted(Array($0.utf8)) }.joined(separator: " ")
+    return " to run " + secretMask.applied(to: line).truncated(to: 40)
   }
 }

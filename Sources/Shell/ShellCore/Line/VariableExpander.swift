@@ -34,7 +34,7 @@ package struct VariableExpander {
       // Without any `$NAME`, a script accepts the document too, so `\$` must mean the same here.
       if !namesVariable { return references.isEmpty ? word : typed }
     }
-    if typed.template != nil, let mistake = word.expansionInDocument { throw mistake }
+    if typed.template == .text || typed.template == .string, let mistake = word.expansionInDocument { throw mistake }
     for (name, place) in references {
       if Self.schemaKeywords.contains(name), word.isMemberName(at: place) { throw keywordError(name, in: word) }
       guard variables.values[name] == nil else { continue }

@@ -25,11 +25,27 @@ extension Runbook {
     return (session.lineStoringPipeline(line) ?? line, kind)
   }
 
+  /// True for a line without a command that follows a line which needs a password.
+  package func mayBePassword(_ statement: Statement) -> Bool {
+    guard mayPrecedePassword, let first = statement.words.first, !first.looksLikeFlag else { return false }
+    guard case .own = LineKind(statement, session.table, session.settings, exported: session.script.exported) else {
+      return false
+    }
+    return !session.table.beginsCommand(first.text) && session.settings.aliases[first.text] == nil
+  }
+
   /// Like ``check(_:of:)``, but also points out etch's own lines if they may have been meant for Bash.
   ///
   /// - Returns: false for an `export` line, which the check has already applied, so that nothing is left to run.
   package mutating func admit(_ line: Line, of kind: LineKind) async throws -> Bool {
     defer { recordBlock(openedBy: line) }
+    if mayBePassword(line.statement) {
+      throw ShellError(
+        "this line is not a command; it is not shown, because it may be a password",
+        remedy: "to take a password from the next line, add --interactive=false to the line before, and give it once",
+        at: line.statement.words.first)
+    }
+    mayPrecedePassword = line.setsPassword
     try await check(line, of: kind)
     switch kind {
     case .own, .compound:

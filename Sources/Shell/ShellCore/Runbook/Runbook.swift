@@ -17,6 +17,8 @@ package struct Runbook: Sendable {
   var hasShownNote = false
   /// True after a refused line such as `if …; then`. With `--keep-going`, its body must not run unconditionally.
   var mayBeInBlock = false
+  /// True after a line such as `user add NAME`, which people follow with the password.
+  var mayPrecedePassword = false
 
   /// The commands that act on the members named by --endpoints, unless they have --cluster.
   private static let memberCommands = [

@@ -95,7 +95,7 @@ package struct ScriptRunner {
     if isBatched, case .own = kind, await add(line, to: &batch, &outcome) { return }
     if !batch.isEmpty { await send(&batch, &outcome) }
     guard !outcome.isOver, begin(statement, &outcome) else { return }
-    echo(statement)
+    if echoes, !runbook.mayBePassword(statement) { echo(statement) }
     outcome.isInEtcdctlLine = kind.isForEtcdctl
     defer { outcome.isInEtcdctlLine = false }
     let isContinued = interpreter == nil && line.endsInOperator

@@ -14,13 +14,17 @@ extension Invocation {
 
   /// Records that the word, which may contain variables, is written to `key`.
   package func traceWrite(of word: Word, to key: Data) {
-    // A directory such as `/secrets/` also has ordinary settings, so only the key's own name says what the variable is.
-    if let name = word.variableName, let ownName = key.split(separator: UInt8(ascii: "/")).last,
-      Secrets.isSecretByName(word.data, at: Data(ownName))
-    {
+    if let name = word.variableName, Secrets.isSecretByName(word.data, at: Self.withoutSecretsDirectory(key)) {
       session.changeVariables { $0.hide(name) }
     }
     if !word.tracedValues.isEmpty { traceWrite(of: word.data, to: key, from: word.tracedValues) }
+  }
+
+  /// A directory named `secrets` also has ordinary settings, so it says nothing about a variable that is written there.
+  private static func withoutSecretsDirectory(_ key: Data) -> Data {
+    let segments = key.split(separator: UInt8(ascii: "/"))
+    let kept = segments.dropLast().filter { !$0.elementsEqual("secrets".utf8) } + segments.suffix(1)
+    return Data(kept.joined(separator: "/".utf8))
   }
 
   /// Records that `value`, which was built from `variables`, is written to `key`.
@@ -30,7 +34,7 @@ extension Invocation {
         hide(source, ifCopyIsSecret: value, at: key)
       }
     }
-    traceComparison(of: key, with: value, from: variables)
+    mark(key, holding: value, from: variables) { $0.isSecret(in: value) }
     // Link only variables with weak evidence, because one with at least `.name` evidence is already known to be secret.
     let sources = Set(variables.filter { $0.evidence < .name }.flatMap(\.sourceKeys))
     guard !sources.isEmpty else { return }
@@ -41,13 +45,19 @@ extension Invocation {
 
   /// Marks the key if `variables` contain a secret, because a key that is compared with a secret probably holds one.
   package func traceComparison(of key: Data, with value: Data, from variables: [TracedValue]) {
+    mark(key, holding: value, from: variables, where: \.isSecret)
+  }
+
+  private func mark(
+    _ key: Data, holding value: Data, from variables: [TracedValue], where isSecret: (TracedValue) -> Bool
+  ) {
     // Skip the mark if the value is an exact copy that is recognised as secret under its new key just as under its old
     // keys. A mark has a cost: the preview of a change doesn't list which fields of a marked key differ.
     func isRecognisedAnyway(_ variable: TracedValue) -> Bool {
       value.elementsEqual(variable.bytes) && Secrets.evidence(for: value, named: key) >= variable.evidence
         && !variable.sourceKeys.isEmpty && variable.sourceKeys.allSatisfy { Secrets.areJudgedAlike($0, key) }
     }
-    let secrets = variables.filter { $0.isSecret(in: value) && !isRecognisedAnyway($0) }
+    let secrets = variables.filter { isSecret($0) && !isRecognisedAnyway($0) }
     if let evidence = secrets.map(\.evidence).max() {
       session.script.changeSecretMarks { $0.mark(Array(key), on: evidence, containing: secrets) }
     }

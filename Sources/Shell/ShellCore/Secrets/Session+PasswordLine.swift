@@ -15,6 +15,13 @@ extension Session {
 }
 
 extension Line {
+  /// True for `user add NAME` and `user passwd NAME` without a password in the name, even if the line is invalid.
+  var setsPassword: Bool {
+    guard let index = words.firstIndex(where: { $0.isKeyword("user") }) else { return false }
+    let rest = words[(index + 1)...].map(\.text)
+    return ["add", "passwd"].contains(rest.first) && !rest.contains { $0.contains(":") || $0.contains("-password") }
+  }
+
   /// True for `user add NAME --interactive=false`, and for any invalid line with that flag.
   fileprivate var takesPasswordLine: Bool {
     guard let parsed = (try? command.get())?.layers.last else {

@@ -330,7 +330,10 @@ extension CommandTable.Parsed {
 
   func tooManyArguments() -> ShellError {
     let extra = words[command.maximumWords]
-    let message = "\(command.name) does not take the extra argument \"\(extra.shown)\""
+    // The words after a value are probably a part of it, and may be a password.
+    let followsValue = command.parameters.last?.kind == .value && commandSeparator == nil
+    let argument = followsValue ? "an argument after the value" : "the extra argument \"\(extra.shown)\""
+    let message = "\(command.name) does not take \(argument)"
     var error = ShellError.badArguments(message, at: extra).copyingEtcdctl(command.arityMessage)
     if let separator = commandSeparator {
       error.remedy = remedy(forSeparator: separator.text)

@@ -79,7 +79,7 @@ struct CommandTableWarningTests {
   }
 
   @Test(
-    "assert --fails-with accepts each released wording of a missing key, wherever the output goes",
+    "assert --fails-with accepts etch's and etcdctl's words for a missing key, wherever the output goes",
     arguments: ["get", "ls", "tree", "log", "lease of", "revert", "diff"].map { "\($0) /app/por" } + [
       "mv /app/por /b", "cp /app/por /b", "get /app", "get app/port",
     ])
@@ -97,7 +97,7 @@ struct CommandTableWarningTests {
     }
     let onTerminal = try #require(await run(line, isTerminal: true))
     let inPipe = try #require(await run(line, isTerminal: false))
-    for text in [onTerminal.message, onTerminal.inOwnWords.message, inPipe.message] {
+    for text in [onTerminal.message, inPipe.inOwnWords.message, inPipe.message] {
       for isTerminal in [true, false] {
         #expect(try await run("assert --fails-with '\(text)' \(line)", isTerminal: isTerminal) == nil, "\(text)")
       }
@@ -105,17 +105,11 @@ struct CommandTableWarningTests {
     #expect(try await run("assert --fails-with denied \(line)", isTerminal: false) != nil)
   }
 
-  @Test("A command that is newer than the first release can be replaced by a script's alias")
+  @Test("No alias replaces a command")
   func aliases() async throws {
-    let firstRelease = """
-      ! :set ? alarm alias at auth await bench bigkeys can cd check cluster-health compaction connect context cp defrag \
-      del diff du echo edit elect endpoint exit explain export fg find fix get grep help history hotkeys import jobs lab \
-      lease lock locks log login ls make-mirror member mk mkdir move-leader mv put pwd quit raft repeat revert rm rmdir \
-      role set sleep snapshot source status time top tree txn unwatch update use user version watch watches
-      """.split(separator: " ").map(String.init)
     let stage = try Stage(on: EtcdNode.boot())
-    for name in CommandTable.standard.firstWords where !firstRelease.contains(name) {
-      #expect(await stage.run("alias \(name) echo replaced\n\(name)").output == "replaced\n", "\(name)")
+    for name in CommandTable.standard.firstWords where name != "!" {
+      #expect(await stage.run("alias \(name) echo replaced").errors.contains("is already a command"), "\(name)")
     }
     await stage.session.end()
   }

@@ -32,7 +32,9 @@ struct PlantedSecretTests {
   ]
   private static let scriptLines = [
     "user add ann --interactive=false\nSECRET", "user passwd ann --interactive=false\nSECRET",
-    "user add $nobody --interactive=false\nSECRET",
+    "user add $nobody --interactive=false\nSECRET", "user add ann\nSECRET\nSECRET",
+    "user add ann --interactiv=false\nSECRET", "watch /k -- true -u ann:SECRET &\njobs\nunwatch --all",
+    "put /app/login ann SECRET",
   ]
 
   private func makeLine(for mode: Session.Mode, using random: inout SeededGenerator) -> String {
@@ -76,7 +78,9 @@ struct PlantedSecretTests {
       }
       let outcome = await stage.run(line)
       let shown = outcome.output + outcome.errors
-      #expect(!shown.contains(Self.mark), "\(mode) \(format), dry run \(isDryRun): \(line)\n\(shown)")
+      // The prompt offers a typed line again with its slip corrected, to the person who has just typed it.
+      let isOffered = mode == .prompt && shown.hasPrefix("Error: the command was not run") && line.contains(Self.mark)
+      #expect(!shown.contains(Self.mark) || isOffered, "\(mode) \(format), dry run \(isDryRun): \(line)\n\(shown)")
       if shown.contains(Secrets.mask) { maskCount += 1 }
       await stage.session.end()
     }
@@ -97,10 +101,13 @@ struct PlantedSecretTests {
     "let and | put get the value itself",
     arguments: [
       "rm /app/password", "set /app/password $PASSWORD", "update /app/password $PASSWORD",
-      "del /app/password --dry-run", "put /app/password x --dry-run -w ndjson",
+      "diff --with IMPORT", "diff --with IMPORT -w ndjson",
     ], [Session.Mode.prompt, .script])
   func stored(source: String, mode: Session.Mode) async throws {
-    for line in ["let v = \(source)\nput /copy $v", "\(source) | cat | put /copy --yes"] {
+    let folder = TemporaryFolder()
+    let source = source.replacing("IMPORT", with: try folder.write(#"{"/app/password":"new"}"#, to: "keys.json"))
+    let pipeline = source.hasPrefix("diff") ? "\(source) | cat | put /copy" : "let v = \(source) | cat\nput /copy $v"
+    for line in ["let v = \(source)\nput /copy $v", pipeline] {
       let stage = try await makeStage(mode, isTerminal: true)
       let outcome = await stage.run(line)
       let copy = try await stage.contents()["/copy"] ?? ""

@@ -155,7 +155,7 @@ struct ScriptJudgeTests {
       #expect(!hasWritten, trial.report(dry))
       #expect(!dry.output.contains("stale"), trial.report(dry))
       if trial.passesFile { return "needs a file" }
-      if dry.errors.contains("no history of writes") { return "needs history" }
+      if dry.errors.contains("cannot show the history") { return "needs history" }
       // Leases have no revisions, so a dry run sees one end.
       let faults = etcd.events.faults
       if faults.contains(.expiry) || dry.status != 0 && !faults.isSubset(of: [.otherWriter]) { return "disturbed" }
@@ -176,12 +176,12 @@ struct ScriptJudgeTests {
       let atomic = await trial.run(on: etcd, faults: trial.faults) { $0.writes = .atomic }
       let states = etcd.ledger.states
       let commits = states.indices.filter { states[$0].isByShell }
-      let isInDoubt = atomic.errors.contains("either all or nothing")
+      let isInDoubt = atomic.errors.contains("either all or none")
       #expect(commits.count <= (atomic.status == 0 || isInDoubt ? 1 : 0), trial.report(atomic))
       #expect(atomic.status == 0 || isInDoubt || atomic.errors.contains("nothing was written"), trial.report(atomic))
-      if atomic.errors.contains("no history of writes") { return "needs history" }
+      if atomic.errors.contains("cannot show the history") { return "needs history" }
       if atomic.status != 0, commits.isEmpty, !etcd.events.faults.isEmpty {
-        return atomic.errors.contains("has changed since") ? "conflict" : "disturbed"
+        return atomic.errors.contains("changed in the cluster") ? "conflict" : "disturbed"
       }
       if !commits.isEmpty, etcd.events.faults.isEmpty, states[commits[0]].keys == states[commits[0] - 1].keys {
         let dry = await trial.run(on: try await trial.node()) { $0.writes = .dryRun(isAtomic: true) }

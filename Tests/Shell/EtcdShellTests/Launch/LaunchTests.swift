@@ -177,7 +177,7 @@ struct LaunchTests {
     let home = TemporaryFolder()
     let file = try home.write("context one --endpoints a:1\ncontext two --endpoint b:1\n", to: ".etchrc")
     let output = try await Program.run(Program.etch, ["-c", "use"], environment: ["HOME": home.path])
-    #expect(output.text == "one, a:1, \n" && output.status == 0)
+    #expect(output.text == "one, a:1, , \n" && output.status == 0)
     #expect(output.errorText == "\(file):2:13: unknown flag: --endpoint\n  remedy: did you mean --endpoints?\n")
   }
 
@@ -264,16 +264,16 @@ struct LaunchTests {
     let refusal = await #expect(throws: ShellError.self) {
       try await session.run(Statement(words: ["put", "/a", "1"].map { Word($0) }))
     }
-    #expect(refusal?.message == "put may write, and this session is read-only")
+    #expect(refusal?.message == "put can modify the cluster, but this session is read-only")
   }
 
-  @Test("A context chosen by a variable is combined with the other variables")
+  @Test("A context chosen by a variable is combined with the other variables, but keeps its user to itself")
   func contextAmongVariables() throws {
     let home = TemporaryFolder()
     try home.write("context prod --endpoints a:1 --user alice\n", to: ".etchrc")
     let variables = ["HOME": home.path, "ETCDCTL_CONTEXT": "prod", "ETCDCTL_ENDPOINTS": "c:1"]
     let connection = try Launch.parse("", variables).connection
-    #expect(connection.endpoints == ["c:1"] && connection.user == "alice")
+    #expect(connection.endpoints == ["c:1"] && connection.user == nil)
   }
 
   @Test(

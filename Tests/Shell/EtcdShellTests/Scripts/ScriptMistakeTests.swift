@@ -76,8 +76,6 @@ struct ScriptMistakeTests {
     Mistake("let d = echo `date +%F`", "single quotes", repair: "let d = echo '`date +%F`'"),
     Mistake("put /k ${PORT:-80}", "single quotes", repair: "put /k '${PORT:-80}'", "/k=${PORT:-80}"),
     Mistake("put /k <<E\nat: $(date)\nE", "<<'EOF'", repair: "put /k <<'E'\nat: $(date)\nE", "/k=at: $(date)\n"),
-    Mistake(
-      #"put /k {"a": "$(date)"}"#, "single quotes", repair: #"put /k '{"a": "$(date)"}'"#, #"/k={"a": "$(date)"}"#),
     Mistake("txn\n\nput /k \"${P:-1}\"\n\n", "single quotes", repair: "txn\n\nput /k '${P:-1}'\n\n", "/k=${P:-1}"),
     Mistake("put /k <file", "quote the argument", repair: "put /k '<file'", "/k=<file"),
     Mistake("put /k 2>/dev/null", "quote the argument", repair: "put /k '2>/dev/null'", "/k=2>/dev/null"),

@@ -67,7 +67,7 @@ struct MemberVerificationTests {
     }
   }
 
-  @Test("From TLS to plain text, connect drops the credentials at the prompt, and warns in a script")
+  @Test("From TLS to plain text, connect drops the credentials at the prompt and in a script")
   func connect() async throws {
     try await RecordingServer.run { recorder in
       let server = try await RealEtcd.start(.etch, .init(server: TestCertificates.shared.server))
@@ -77,12 +77,12 @@ struct MemberVerificationTests {
       try prompt.wait(for: "> ")
       prompt.type("connect \(recorder.url)\r")
       try await eventually {
-        prompt.output.contains("does not use TLS") && !recorder.calls.isEmpty || !recorder.leaks.isEmpty
+        prompt.output.contains("are not sent") && !recorder.calls.isEmpty || !recorder.leaks.isEmpty
       }
       #expect(recorder.leaks == [])
 
       let script = try await etch(flags + ["-c", "connect \(recorder.url)"])
-      #expect(script.errorText.contains("credentials to the new endpoints") && !recorder.leaks.isEmpty, "\(script)")
+      #expect(script.errorText.contains("are not sent") && recorder.leaks.isEmpty, "\(script)")
       withExtendedLifetime((server, home)) {}
     }
   }

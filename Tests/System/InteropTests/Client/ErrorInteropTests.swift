@@ -38,7 +38,7 @@ import Testing
     try await eventually { try await etcd.status(StatusRequest(), at: members[0].clientURL).leader == 0 }
     let error = await CommandTimeout.$current.withValue(.seconds(1)) { await failureOfGet(on: etcd) }
     #expect(error?.cause?.contains("no leader") == true, "\(error as Any)")
-    #expect(error?.message == "no answer from \(members[0].clientURL) within 1s")
+    #expect(error?.message == "no response from \(members[0].clientURL) within 1s")
     #expect(error?.remedy != nil)
     #expect(try await etcd.range(RangeRequest("a", serializable: true)).values == ["1"])
     let watch = await failure { () async throws(EtcdError) in try await etcd.watch(WatchCreateRequest(prefix: "/")) }
@@ -60,7 +60,7 @@ import Testing
   private func expectSilence(of server: RealEtcd, _ clients: [RemoteEtcd]) async {
     let read = await failureOfGet(on: clients[0])
     #expect(read?.code == .deadlineExceeded)
-    #expect(read?.message == "no answer from \(server.clientURL) within 0.25s")
+    #expect(read?.message == "no response from \(server.clientURL) within 0.25s")
     #expect(
       read?.cause
         == """

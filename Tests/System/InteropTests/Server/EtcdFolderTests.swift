@@ -151,7 +151,7 @@ import Testing
     try PosixDisk().replace(etcd.dataDirectory + "/member/snap/db", with: [1, 2, 3])
     let error = try #require(throws: EtcdError.self) { try boot(etcd.dataDirectory, checkpointLogSize: .max) }
     #expect(error.code == .failedPrecondition)
-    #expect(error.message == "cannot open the data folder \(etcd.dataDirectory)")
+    #expect(error.message == "cannot open the data directory \(etcd.dataDirectory)")
     #expect(error.cause?.contains(".wal is in use by process ") == true)
   }
 

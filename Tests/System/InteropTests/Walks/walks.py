@@ -277,10 +277,10 @@ def restart_stops_at_a_failure() -> None:
 @walk
 def restart_with_bad_programs() -> None:
     start()
-    Run("member", "restart", "--", "false").ends(1, "has failed with status 1")
+    Run("member", "restart", "--", "false").ends(1, "failed with exit status 1")
     Run("member", "restart", "--", "no-such-program").ends(1, "cannot run")
     Run("member", "restart", "--wait-timeout", "2s", "--", "true").ends(1, "has not restarted")
-    Run("member", "restart", "--wait-timeout", "2s", "--", "sleep", "600").ends(1, "was stopped after 2s")
+    Run("member", "restart", "--wait-timeout", "2s", "--", "sleep", "600").ends(1, "timed out after 2s")
     member = followers()[0]
     run = Run("member", "restart", member.name, "--", "true").until("has not restarted")
     restart(member)
@@ -523,7 +523,7 @@ def replace_with_a_second_failure() -> None:
     second.kill()
     Run("member", "replace", first.name).ends(1, f"{second.name} does not answer")
     Run("member", "remove", first.name).ends(1, "would cost the quorum")
-    Run("move-leader", second.name).ends(1, "can't take the lead")
+    Run("move-leader", second.name).ends(1, "cannot transfer leadership")
     revive(second)
     run = Run("member", "replace", first.name, *BRIEFLY).until("CLUSTER_STATE")
     second.kill()
