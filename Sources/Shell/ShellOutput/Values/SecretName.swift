@@ -53,14 +53,38 @@ enum SecretName {
   private static let cues =
     credentialFragments + (topicEndings + credentialWords + ["key", "pw"]).map { Array($0.utf8) }
 
+  /// Whether two letters begin a cue, indexed by ``pairIndex(_:_:)``.
+  private static let beginsCue = cues.reduce(into: [Bool](repeating: false, count: 1024)) { table, cue in
+    table[pairIndex(cue[0], cue[1])] = true
+  }
+
+  /// The low five bits of a letter are the same in both cases.
+  private static func pairIndex(_ first: UInt8, _ second: UInt8) -> Int { Int(first & 31) << 5 | Int(second & 31) }
+
   /// A fast filter with false positives but no false negatives, for scanning the many words of a value.
   static func maySuggestSecret(_ name: ArraySlice<UInt8>) -> Bool {
     let lowerCaseBit: UInt8 = 0x20
-    return name.map { $0 | lowerCaseBit }.withUnsafeBytes { cues.contains(where: $0.contains(text:)) }
+    let beginsCue = beginsCue
+    return name.withUnsafeBufferPointer { text in
+      text.indices.dropLast().contains { index in
+        beginsCue[pairIndex(text[index], text[index + 1])]
+          && cues.contains { cue in text[index...].starts(with: cue) { $0 | lowerCaseBit == $1 } }
+      }
+    }
   }
 
   init(_ name: some Collection<UInt8>) {
-    let segments = Array(name).split(separator: UInt8(ascii: "/"))
+    let name = Array(name)
+    // Most names have no cue. Only their last word counts then, which saves splitting the rest.
+    let end = name.lastIndex(where: \.isLetter).map { $0 + 1 } ?? 0
+    let start = name[..<end].lastIndex { !$0.isLetter }.map { $0 + 1 } ?? 0
+    let isOrdinary =
+      !Self.maySuggestSecret(name[...]) && !Self.identifiers.contains(Self.words(in: name[start..<end]).last ?? "")
+    if isOrdinary { self = .ordinary } else { self.init(examining: name) }
+  }
+
+  init(examining name: [UInt8]) {
+    let segments = name.split(separator: UInt8(ascii: "/"))
     let wordsBySegment = segments.map(Self.words)
     let words = Array(wordsBySegment.joined())
     let last = words.last ?? ""
@@ -90,6 +114,9 @@ enum SecretName {
 
   /// True if the name alone is a reason to hide the value.
   var suggestsSecret: Bool { self == .credential || self == .topic }
+
+  /// True if only the value itself can be a reason to hide it.
+  var isHarmless: Bool { self == .ordinary || self == .identifier }
 
   private static func isTopic(_ word: String) -> Bool {
     topicEndings.contains(where: word.hasSuffix) && !unrelatedWords.contains(word)
@@ -131,10 +158,13 @@ enum SecretName {
     let capital = UInt8(ascii: "A")...UInt8(ascii: "Z")
     var words: [[UInt8]] = [[]]
     for (previous, byte) in zip([0] + name, name) {
-      let isLetter = lowercase.contains(byte) || capital.contains(byte)
-      if !isLetter || (capital.contains(byte) && lowercase.contains(previous)) { words.append([]) }
-      if isLetter { words[words.count - 1].append(byte) }
+      if !byte.isLetter || (capital.contains(byte) && lowercase.contains(previous)) { words.append([]) }
+      if byte.isLetter { words[words.count - 1].append(byte) }
     }
     return words.filter { !$0.isEmpty }.map { String(decoding: $0, as: UTF8.self).lowercased() }
   }
+}
+
+extension UInt8 {
+  fileprivate var isLetter: Bool { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(self | 0x20) }
 }

@@ -18,7 +18,7 @@ package enum Secrets {
   private static let markers = ["PRIVATE KEY", "kind: Secret"].map { Array($0.utf8) }
   /// Indexed by byte: whether the byte separates names and values.
   private static let isSeparator = (UInt8.min...UInt8.max).map { " \t\r\n\"'\\=:,;&?<>{}[]()".utf8.contains($0) }
-  private static let shortestToken = 12
+  static let shortestToken = 12
   private static let publicKeyPrefixes = [
     "-----BEGIN CERTIFICATE", "-----BEGIN PUBLIC KEY", "ssh-rsa ", "ssh-ed25519 ", "ecdsa-sha2-",
   ]
@@ -51,6 +51,12 @@ package enum Secrets {
 
   package static func evidence(for value: Data, named name: some Collection<UInt8>) -> SecretEvidence {
     let kind = SecretName(name)
+    if kind.isHarmless, isPlainlyHarmless(Array(value)), rootName(forKey: name).isEmpty { return .none }
+    return evidence(examining: value, named: name, kind)
+  }
+
+  static func evidence(examining value: Data, named name: some Collection<UInt8>, _ kind: SecretName) -> SecretEvidence
+  {
     if let object = KubernetesObject(value) {
       // Don't inspect the content: every Kubernetes object has a generated ID, and most mention tokens.
       if kind == .credential { return .name }
@@ -107,6 +113,10 @@ package enum Secrets {
   }
 
   static func evidence(inText bytes: [UInt8], _ name: SecretName) -> SecretEvidence {
+    name.isHarmless && isPlainlyHarmless(bytes) ? .none : evidence(examiningText: bytes, name)
+  }
+
+  static func evidence(examiningText bytes: [UInt8], _ name: SecretName) -> SecretEvidence {
     let hasSecretName = mayBeCredential(bytes[...], name)
     // An identifier is expected to look random, so search it for tokens only if it contains `NAME=VALUE`.
     let hasToken = (name != .identifier || hasAssignment(bytes)) && hasRandomToken(bytes)
