@@ -11,7 +11,7 @@ extension Etcd {
     // kine keeps no leases. It stores a key's time to live in the place of a lease ID.
     if isKine { return Dictionary(uniqueKeysWithValues: ids.filter(Kine.leaseTTLs.contains).map { ($0, $0) }) }
     let ids = ids.sorted()
-    let ttls = try await requestForEachLease(ids) { id async throws(EtcdError) in
+    let ttls = try await requestForEach(ids) { id async throws(EtcdError) in
       try await leaseTimeToLive(.with { $0.id = id }).grantedTtl
     }
     // Test the granted TTL, because the remaining TTL reaches 0 or less before the leader revokes the lease.
@@ -20,7 +20,7 @@ extension Etcd {
 
   /// Looks up leases by ID, omitting those that have expired.
   package func leases(_ ids: [Int64], withKeys: Bool = true) async throws(EtcdError) -> [LeaseTimeToLiveResponse] {
-    let found = try await requestForEachLease(ids) { id async throws(EtcdError) in
+    let found = try await requestForEach(ids) { id async throws(EtcdError) in
       try await leaseTimeToLive(
         .with {
           $0.id = id
@@ -31,12 +31,12 @@ extension Etcd {
   }
 }
 
-/// Sends a request for each lease, because etcd has no request for several. Up to 64 share a round trip, which leaves
-/// room for other calls on a connection through nginx. Returns the responses in order.
-func requestForEachLease<Lease: Sendable, Response: Sendable>(
-  _ leases: [Lease], _ request: @escaping @Sendable (Lease) async throws(EtcdError) -> Response
+/// Sends a request for each lease or role, because etcd has no request for several. Up to 64 share a round trip, which
+/// leaves room for other calls on a connection through nginx. Returns the responses in order.
+package func requestForEach<Item: Sendable, Response: Sendable>(
+  _ items: [Item], _ request: @escaping @Sendable (Item) async throws(EtcdError) -> Response
 ) async throws(EtcdError) -> [Response] {
   var responses: [Response] = []
-  for batch in leases.chunks(of: 64) { responses += try await askAll(orFail: batch, request) }
+  for batch in items.chunks(of: 64) { responses += try await askAll(orFail: batch, request) }
   return responses
 }

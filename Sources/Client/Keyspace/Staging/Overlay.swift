@@ -157,6 +157,7 @@ struct Overlay: Sendable {
     let operations = response.succeeded ? request.success : request.failure
     let singleKeyDeletions = operations.map(\.requestDeleteRange).filter { !$0.key.isEmpty && $0.rangeEnd.isEmpty }
     try await load(singleKeyDeletions.map(\.key))  // Prefetch them together, to save round trips.
+    try await leases.load(operations.map(\.requestPut.lease), on: base)
     var written: [Data] = []
     do throws(EtcdError) {
       for operation in operations { response.responses.append(try await run(operation, &written)) }

@@ -14,6 +14,15 @@ struct OverlayLeases: Sendable {
     return ttls[id] ?? nil
   }
 
+  /// Looks up the unknown leases together, to save round trips.
+  mutating func load(_ ids: [Int64], on base: any Etcd) async throws(EtcdError) {
+    let unknown = Set(ids.filter { $0 != 0 && ttls[$0] == nil }).sorted()
+    let stored = try await requestForEach(unknown) { id async throws(EtcdError) in
+      try await base.leaseTimeToLive(.with { $0.id = id })
+    }
+    for (id, lease) in zip(unknown, stored) { remember(lease, of: id) }
+  }
+
   /// Records the store's response about a lease, unless the lease is known already.
   mutating func remember(_ stored: LeaseTimeToLiveResponse, of id: Int64) {
     if ttls[id] == nil { ttls[id] = .some(stored.grantedTtl > 0 ? stored.grantedTtl : nil) }

@@ -52,7 +52,7 @@ final class RestoredLeases: Sendable {
       if state.renewing == nil { state.renewing = Task { await renewUntilCancelled() } }
       return steps.flatMap(\.changes).compactMap { $0.new.flatMap { state.planned.removeValue(forKey: $0.lease) } }
     }
-    _ = try await requestForEachLease(requests) { [self] request async throws(EtcdError) in
+    _ = try await requestForEach(requests) { [self] request async throws(EtcdError) in
       let start = ContinuousClock.now
       var ttl = Duration.seconds(request.ttl)
       do throws(EtcdError) {
@@ -85,7 +85,7 @@ final class RestoredLeases: Sendable {
       let now = ContinuousClock.now
       let due = state.withLock { $0.granted.filter { _, lease in lease.nextRenewal.map { $0 <= now } == true } }
       let mostUrgentFirst = due.sorted { $0.value.end < $1.value.end }.map(\.key)
-      _ = try? await requestForEachLease(mostUrgentFirst) { [self] id async throws(EtcdError) in
+      _ = try? await requestForEach(mostUrgentFirst) { [self] id async throws(EtcdError) in
         if Task.isCancelled { throw .cancelled }
         await renew(id)
       }

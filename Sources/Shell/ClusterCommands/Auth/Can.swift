@@ -33,15 +33,13 @@ extension Command {
     let question = AccessQuestion(right: invocation.words[1].text == "read" ? .read : .write, range: range)
     let etcd = invocation.etcd
     let roleNames = try await etcd.userGet(.with { $0.name = user }).roles
-    var roles: [AuthRole] = []
     // Don't fetch the root role: it always permits everything, and need not exist.
-    for name in roleNames where name != "root" {
+    let roles = try await requestForEach(roleNames.filter { $0 != "root" }) { name async throws(EtcdError) in
       let permissions = try await etcd.roleGet(.with { $0.role = name }).perm
-      roles.append(
-        .with {
-          $0.name = Data(name.utf8)
-          $0.keyPermission = permissions
-        })
+      return AuthRole.with {
+        $0.name = Data(name.utf8)
+        $0.keyPermission = permissions
+      }
     }
     await invocation.informIfAuthenticationIsDisabled()
     let answer = question.answer(for: user, with: roleNames, roles)

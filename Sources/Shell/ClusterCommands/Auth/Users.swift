@@ -1,4 +1,5 @@
 import EtcdAPI
+import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage
@@ -65,9 +66,13 @@ extension Command {
     guard isDetailed else { return try await invocation.show(.userGet(name: name, response)) }
     // etcdctl prints the name as text in every format.
     invocation.report(["user": .text(name)]) { invocation.console.writeLine("User: \(name)") }
-    for role in response.roles {
+    // As in etcdctl, the roles before one that fails are printed.
+    let details = try await requestForEach(response.roles) { [etcd = invocation.etcd] role async throws(EtcdError) in
+      await outcome { () async throws(EtcdError) in try await etcd.roleGet(.with { $0.role = role }) }
+    }
+    for (role, detail) in zip(response.roles, details) {
       invocation.announce("")
-      try await invocation.show(.roleGet(name: role, try await invocation.etcd.roleGet(.with { $0.role = role })))
+      try await invocation.show(.roleGet(name: role, try detail.get()))
     }
   }
 
