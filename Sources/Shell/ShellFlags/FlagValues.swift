@@ -91,7 +91,10 @@ package struct FlagValues: Sendable {
     if entries.isEmpty { return self }
     var values = self
     for index in entries.indices {
-      if case .key(let typed) = entries[index].value { values.entries[index].value = .bytes(resolve(typed)) }
+      guard case .key(let typed) = entries[index].value else { continue }
+      let word = entries[index].word
+      let isFullName = word.hasListedName(at: word.bytes.count - typed.count)
+      values.entries[index].value = .bytes(isFullName ? typed : resolve(typed))
     }
     return values
   }

@@ -82,7 +82,11 @@ package struct SystemLineScanner {
     take((plainEnd ?? position + 1) - position)
     word?.isBare = false
     let range = start..<(word?.bytes.count ?? start)
-    if !name.isEmpty { word?.variables.append((String(decoding: name, as: UTF8.self), range)) }
+    if !name.isEmpty {
+      let name = String(decoding: name, as: UTF8.self)
+      word?.variables.append((name, range))
+      if openings.last(where: { $0 != .parameter }) != .doubleQuote { word?.unquotedNames.append(name) }
+    }
     guard plainEnd == nil else { return }
     word?.isComputed = true
     if let next = rest.first, "{(".utf8.contains(next) {

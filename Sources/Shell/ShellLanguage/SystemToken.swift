@@ -19,6 +19,8 @@ package struct SystemToken: Sendable {
   package var isBare = true
   /// The names after `$` and `${`, with the part of ``bytes`` that a plain `$NAME` or `${NAME}` takes.
   package var variables: [(name: String, range: Range<Int>)] = []
+  /// The names among ``variables`` that are outside double quotes, so that the system shell splits their values.
+  package var unquotedNames: [String] = []
   /// True if the word has any other expansion, whose result only the system shell knows.
   package var isComputed = false
 

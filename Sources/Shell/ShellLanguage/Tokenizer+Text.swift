@@ -18,9 +18,15 @@ extension Tokenizer {
   public static func firstStatement(in text: String, rule: SystemLineRule = .firstWordOnly) throws(ShellError)
     -> Statement?
   {
-    var tokenizer = Tokenizer(rule: rule)
+    try firstStatement(in: Array(text.utf8), line: 1, rule: rule)
+  }
+
+  /// - Parameter line: the number of the text's first line.
+  package static func firstStatement(in text: [UInt8], line: Int, rule: SystemLineRule) throws(ShellError) -> Statement?
+  {
+    var tokenizer = Tokenizer(line: line, rule: rule)
     var position = 0
-    let first = try Array(text.utf8).withUnsafeBufferPointer { buffer throws(ShellError) in
+    let first = try text.withUnsafeBufferPointer { buffer throws(ShellError) in
       try tokenizer.next(buffer, &position)
     }
     if let first { return first }

@@ -23,6 +23,7 @@ public struct Word: Sendable, Equatable {
     var variableName: String?
     var variableParts: [Range<Int>] = []
     var valueParts: [Range<Int>] = []
+    var itemParts: [ItemPart] = []
     var bareSymbols: [Bool]?
   }
 
@@ -54,6 +55,12 @@ public struct Word: Sendable, Equatable {
   public var valueParts: [Range<Int>] {
     get { unboxedMarks.valueParts }
     set { unboxedMarks.valueParts = newValue }
+  }
+
+  /// Those of the ``valueParts`` that hold an item of `each`.
+  package var itemParts: [ItemPart] {
+    get { if case .of(let marks)? = marks { marks.itemParts } else { [] } }
+    set { unboxedMarks.itemParts = newValue }
   }
 
   /// The values that were inserted from variables and are secret or were read from keys, once for each use.

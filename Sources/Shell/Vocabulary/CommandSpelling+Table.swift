@@ -281,8 +281,9 @@ extension CommandSpelling {
       advice: "etcd values are strings; use `get KEY` and `put KEY VALUE`"),
     Self(
       "for|while|until|foreach",
-      advice: "use `repeat COUNT COMMAND`, `every 1s COMMAND` or a pattern such as `get /app/*/port`; "
-        + "for other loops, call etch from a shell script"),
+      advice: "pipe a list to `each`, as in `ls /tenants | each t put $t/quota 100` or `!cat FILE | each line …`; "
+        + "to wait for a condition, use `assert COMPARISON --within 30s`"),
+    Self("xargs", advice: "pipe a list to `each`, as in `grep -l done /jobs | each k del $k`"),
     Self("if|test|[|[[", advice: "use `assert COMPARISON && COMMAND`, or `txn if COMPARISON then REQUEST`"),
     Self(
       "set -e|-u|-eu|-ex|-eux|-eo|-euo|-euxo|-o",
@@ -302,7 +303,7 @@ extension CommandSpelling {
     Self("unlock", advice: "list the background locks with `watches`, and release one with `unwatch NUMBER`"),
     Self("unalias", advice: "an alias lasts until you exit; to change it, use `alias NAME COMMAND`"),
     Self("exec-watch", advice: "use `watch KEY -- PROGRAM`"),
-    Self("jq|yq|sort|awk|cut|base64|xargs", advice: "pipe a command into the program, as in `get KEY | jq .`"),
+    Self("jq|yq|sort|awk|cut|base64", advice: "pipe a command into the program, as in `get KEY | jq .`"),
     Self("\\x|\\pset|format|output", advice: "choose an output format with `:set output FORMAT`"),
     Self(
       "docker|podman kill|rm|run|stop|start",

@@ -156,6 +156,15 @@ package final class OverlayEtcd: EtcdWrapper {
     }
   }
 
+  /// The last write to each key, with the key's state at the start. Keys that were created and deleted are left out.
+  package func writes() async throws(EtcdError) -> [KeyChange] {
+    guard await hasWritten else { return [] }
+    return try await withOverlay { overlay async throws(EtcdError) in
+      try await overlay.load(overlay.keys.all)
+      return overlay.changes.filter { $0.old != nil || $0.new != nil }
+    }
+  }
+
   /// Builds a transaction that applies all writes if nothing that was read has changed. Nil if there are no writes.
   package func transaction() async throws(EtcdError) -> GuardedWrites? {
     guard await hasWritten else { return nil }

@@ -44,9 +44,10 @@ extension Command {
 
   package static let roleList = Command(
     "role list", group: .auth, summary: "Lists the names of the roles", examples: ["role list"],
-    output: .plain, arityMessage: "role list command requires no arguments"
+    output: .plain, arityMessage: "role list command requires no arguments", listsItems: { _ in true }
   ) { invocation in
     let response = try await invocation.etcd.roleList(AuthRoleListRequest())
+    invocation.willList(names: response.roles)
     try await invocation.show(.roleList(response))
     if response.roles.isEmpty { invocation.hint("there are no roles") }
   }

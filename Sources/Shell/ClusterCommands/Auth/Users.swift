@@ -73,9 +73,10 @@ extension Command {
 
   package static let userList = Command(
     "user list", group: .auth, summary: "Lists the names of the users", examples: ["user list"],
-    output: .users, arityMessage: "user list command requires no arguments"
+    output: .users, arityMessage: "user list command requires no arguments", listsItems: { _ in true }
   ) { invocation in
     let response = try await invocation.etcd.userList(AuthUserListRequest())
+    invocation.willList(names: response.users)
     try await invocation.show(.userList(response))
     if response.users.isEmpty { invocation.hint("there are no users") }
   }

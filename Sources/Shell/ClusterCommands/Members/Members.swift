@@ -22,11 +22,12 @@ extension Command {
       If the cluster has no leader, or if you pass `--consistency s`, the list comes from the first endpoint that
       responds and may be out of date.
       """,
-    examples: ["member list"], output: .memberList
+    examples: ["member list"], output: .memberList, listsItems: { _ in true }
   ) { invocation in
     let etcd = invocation.etcd
     let isSerializable = invocation[Consistency.flag] == .serializable
     var response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
+    invocation.willList(names: response.members.map { memberText($0.id) })
     // A person sees the URLs at which an embedded node really listens. Scripts get the recorded URLs, as from etcd.
     if invocation.personReadsResults { response.members = invocation.withActualAddresses(response.members) }
     if invocation.personReadsResults, invocation.format == .simple, !invocation.isHex {

@@ -25,7 +25,7 @@ extension CommandTable {
     .alarmList, .alarmDisarm, .downgradeValidate, .downgradeEnable, .downgradeCancel,
     .fixNoSpace, .bigKeys, .hotKeys,
     .makeMirror, .checkPerf, .checkDatascale, .checkV2Store, .benchPut, .benchGet, .benchWatch, .benchTransaction,
-    .settings, .connect, .context, .use, .source, .let, .alias, .repeat, .every, .time, .sleep, .explain, .system,
+    .settings, .connect, .context, .use, .source, .let, .alias, .each, .repeat, .every, .time, .sleep, .explain, .system,
     .echo, .history, .clear,
     .completion, .options, .version, .help, .exit,
     .set, .mk, .update, .rm, .mkdir, .rmdir, .clusterHealth,

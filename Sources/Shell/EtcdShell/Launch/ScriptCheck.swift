@@ -106,13 +106,20 @@ struct ScriptCheck {
   }
 
   /// Runs a command against the stub if that is possible, and otherwise validates only its flags and arguments.
-  private func simulate(_ outer: CommandTable.Parsed, _ statement: Statement, usesPlaceholders: Bool) async throws {
+  private func simulate(_ outer: CommandTable.Parsed, _ statement: Statement, usesPlaceholders: Bool, feedsLoop: Bool = false) async throws {
     let layers = outer.layers
+    if let each = layers.first(where: { $0.loop != nil }), let source = each.inner, let loop = each.loop {
+      try await simulate(source, statement, usesPlaceholders: usesPlaceholders, feedsLoop: true)
+      let earlier = session.variables
+      session.changeVariables { $0.bind(loop.name, to: .placeholder) }
+      defer { session.changeVariables { $0.restore(loop.name, from: earlier) } }
+      return try await check(session.line(of: loop))
+    }
     var parsed = layers[layers.count - 1]  // The innermost command, such as the `get` in `time get KEY`.
     let effects = parsed.effects
     let skippedSteps = session.script.skippedSteps  // The earlier commands, whose files were never written.
     defer { for layer in layers { session.script.skippedSteps.add(layer, session.variables) } }
-    let isAssigned = layers.dropLast().contains { $0.command.syntax == .assignment || $0.storesPipeline }
+    let isAssigned = feedsLoop || layers.dropLast().contains { $0.command.syntax == .assignment || $0.storesPipeline }
     for layer in layers { try Guards(of: session).checkForm(of: layer, isCaptured: isAssigned) }
     if outer.storesPipeline { try checkArguments(of: outer) }
     // A file can't be checked if an earlier line may create it, its name may have a placeholder, or it may be a pipe.

@@ -45,7 +45,7 @@ extension Plan {
       }
 
       // Report no revisions for an atomic script or a dry run, which has written nothing yet.
-      let revisions = invocation.session.settings.writes.isHeldBack ? nil : writer.revisions
+      let revisions = invocation.session.holdsWritesBack ? nil : writer.revisions
       if let revisions, revisions.count > 1 { informOfSplit(into: revisions) }
       showRemarks(of: summary)
       // Checked last, because the owners of restored Kubernetes objects may be among the written keys.
@@ -57,7 +57,7 @@ extension Plan {
   /// - Returns: a message if keys were lost because their leases ended.
   private func stopRenewingLeases(of writer: ChangeWriter) -> String? {
     let overdue = writer.stopRenewingLeases()
-    guard overdue.count > 0, !invocation.session.settings.writes.isHeldBack else { return nil }
+    guard overdue.count > 0, !invocation.session.holdsWritesBack else { return nil }
     return "these keys have probably expired, because their leases could not be renewed in time: \(overdue.listed)"
   }
 

@@ -51,6 +51,7 @@ struct Plan: Sendable {
     if isDryRun { return .dryRun }
     // A full-screen view such as `browse` asks before every change.
     if Question.askInView != nil { return .confirmed }
+    if invocation.session.stagedOverlay != nil { return .direct }  // `each` asks once, for all its items.
     return needsConfirmation && invocation.asksForConfirmation ? .confirmed : .direct
   }
 

@@ -75,7 +75,7 @@ extension Invocation {
   }
 
   fileprivate func hintAtUndo(of response: DeleteRangeResponse, in range: KeyRange) async {
-    guard session.mode == .prompt, await canRead(range) else { return }
+    guard session.mode == .prompt, session.stagedOverlay == nil, await canRead(range) else { return }
     let keys = response.deleted == 1 ? "the key" : "the keys"
     if await etcd.isFull { return hint("`undo` cannot restore \(keys) while the database is full") }
     teach("undo", saying: "use `undo` to restore \(keys)")

@@ -25,7 +25,7 @@ extension Command {
     examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
     effects: .readsKeys,
     arityMessage: "get command needs one argument as key and an optional argument as range_end",
-    options: GetOptions.self
+    listsItems: { $0[GetFlags.keysOnly] }, options: GetOptions.self
   ) { options, invocation in
     var request = options.request(for: invocation)
     var printer = try GetPrinter(for: request, options, invocation)

@@ -118,6 +118,7 @@ struct GetPrinter {
       form = .objects
     }
     if form != .response { invocation.willPrint(response.kvs) }  // Tracks secrets. `show(_:part:)` does so itself.
+    if options.content == .keys, invocation.feedsLoop { for kv in response.kvs { invocation.willList(key: kv.key) } }
     if isOneKey, invocation.context.feedsPut, let kv = response.kvs.first { PipedPut.sourceObserver?(kv.value) }
     switch form {
     case .response:

@@ -22,7 +22,7 @@ enum TargetLookup {
       self = .exact
     } else if isForNote, range.isSingleKey, invocation.isTypedAtPrompt {
       self = .known(foundAtPrompt)
-    } else if isForNote, invocation.session.settings.writes.isHeldBack {
+    } else if isForNote, invocation.session.holdsWritesBack {
       // Skip the read, because with --atomic it would become a condition of the transaction.
       self = .unknown
     } else if isForNote, range.isSingleKey {

@@ -34,6 +34,7 @@ extension Invocation {
   /// Runs `lease list -l`, which shows the details of all leases, sorted by the time left.
   func listLeaseDetails() async throws {
     let leases = try await etcd.allLeases().sorted { ($0.ttl, $0.id) < ($1.ttl, $1.id) }
+    willList(names: leases.map { leaseText($0.id) })
     try show(
       Records(
         ["lease", "granted ttl", "ttl", "keys"],

@@ -68,12 +68,13 @@ extension Command {
   package static let leaseList = Command(
     "lease list", group: .leases, summary: "Lists the leases",
     flags: [isLong],
-    examples: ["lease list", "lease list -l"]
+    examples: ["lease list", "lease list -l"], listsItems: { _ in true }
   ) { invocation in
     if invocation[isLong] { return try await invocation.listLeaseDetails() }
     let response = try await invocation.withBadConnectionStatus {
       try await invocation.etcd.leaseLeases(LeaseLeasesRequest())
     }
+    invocation.willList(names: response.leases.map { leaseText($0.id) })
     try await invocation.show(.leaseLeases(response))
   }
 

@@ -24,7 +24,8 @@ extension Command {
 
       If nothing matches at the prompt, find lists the names that contain the pattern, ignoring case.
       """,
-    examples: ["put /app/db/port 5432", "find port", "find 'd*/port' /app"], effects: .readsKeys, output: .records
+    examples: ["put /app/db/port 5432", "find port", "find 'd*/port' /app"], effects: .readsKeys, output: .records,
+    listsItems: { _ in true }
   ) { typed in
     var invocation = typed
     var text = invocation.words[0].bytes
@@ -59,6 +60,7 @@ extension Command {
     }
     try await listing.end()
     if listing.isEmpty, directories.count == 0 {
+      try await invocation.requireDirectoryForLoop(at: 1)
       await invocation.hintAtEmptyResult("no names match \(Quoting.shown(text))", under: prefix)
     }
     // Mention the matching directories to a person, and to a script only if no key was listed.

@@ -16,10 +16,14 @@ extension Command {
       slashes, ? matches one byte, and [a-z] matches one byte in that range. With --prefix or -r, these characters have
       no special meaning. It is not an error if no keys match.
       """,
-    examples: ["put /app/port 8080", "keys /app/", "keys '*port'"], effects: .readsKeys, output: .records
+    examples: ["put /app/port 8080", "keys /app/", "keys '*port'"], effects: .readsKeys, output: .records,
+    listsItems: { _ in true }
   ) { invocation in
     let text = invocation.directory(at: 0)
-    let pattern = KeyPattern(wholeKey: Array(text), in: invocation.viewpoint.directory, crossesSlashes: true)
+    let wordWithItem = invocation.words.first { !$0.itemParts.isEmpty }  // The wildcards of an item are data.
+    let pattern = KeyPattern(
+      wholeKey: wordWithItem?.patternText ?? Array(text), in: wordWithItem == nil ? invocation.viewpoint.directory : [],
+      crossesSlashes: true)
     let isPattern = (pattern.hasWildcards && !invocation[Scope.prefix]) || invocation.isPattern(at: 0)
     let filter = invocation.filter
     var listing = Listing(["key"], by: invocation)

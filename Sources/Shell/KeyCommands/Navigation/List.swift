@@ -25,7 +25,8 @@ extension Command {
       If a key has the same name as the directory, including the trailing slash, it is listed under its full name. In
       a script, that key is reported on standard error instead.
       """,
-    examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], effects: .readsKeys, output: .records
+    examples: ["put /app/port 8080", "ls", "ls /app", "ls -l /app"], effects: .readsKeys, output: .records,
+    listsItems: { _ in true }
   ) { invocation in
     var listing = Listing(["entry"], by: invocation, isLong: invocation[isLong])
     if !invocation[isRecursive], !invocation[Scope.prefix] { listing.useColumns() }
@@ -101,6 +102,13 @@ extension Invocation {
   /// Prints one row of a listing with a key or directory. For a person, the name is quoted so that it can be pasted.
   func reportRow(key: Data, isKey: Bool = false) {
     reportRow(["key": .key(key)]) { console.writeLine(shownKey(key, isKey: isKey)) }
+  }
+
+  /// Throws if a search for `each` has named a missing directory, which would otherwise pass for a job well done.
+  func requireDirectoryForLoop(at index: Int) async throws {
+    guard feedsLoop, !directory(at: index).isEmpty, !isPattern(at: index), !self[Scope.prefix] else { return }
+    let request = RangeRequest(KeyRange(prefix: prefix(at: index)), at: viewpoint.revision) { $0.countOnly = true }
+    if try await listingClient.range(request).count == 0 { _ = try await requireKey(directory(at: index)) }
   }
 
   /// Reads a directory argument as a single key, as `ls` did in etcdctl v2. Throws if that key doesn't exist.

@@ -46,6 +46,7 @@ struct Listing {
   }
 
   mutating func add(_ name: Data, isKey: Bool = true) {
+    if order == nil { invocation.willList(key: name, isDirectory: !isKey) }
     if grid != nil {
       count += 1
       let shown = invocation.shownKey(invocation.displayedKey(name), isKey: isKey)
@@ -82,7 +83,11 @@ struct Listing {
     let keyCounts = await directoryCounts?.completed(on: invocation.etcd) ?? [:]
     var details = DetailedListing(
       of: names, keyCounts: keyCounts, heading: records.names[0], isLong: isLong, by: invocation)
-    if let order { try await details.sort(by: order) }
+    if let order {
+      try await details.sort(by: order)
+      let directoryNames = Set(names.filter { !$0.isKey }.map(\.0))
+      for key in details.keys { invocation.willList(key: key, isDirectory: directoryNames.contains(key)) }
+    }
     if isLong { return try await details.show() }
     guard hasLines else { return try invocation.show(Records(records.names, rows: details.keys.map { [.key($0)] })) }
     for key in details.keys { invocation.reportRow(key: invocation.displayedKey(key)) }

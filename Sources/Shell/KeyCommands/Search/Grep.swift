@@ -37,7 +37,7 @@ extension Command {
     examples: [
       "put /app/db/url postgres://db:5432", "grep 'postgres.*5432'", "grep -l db: /app", "grep -o '[0-9]+' /app",
     ], effects: .readsKeys,
-    output: .records, options: GrepOptions.self
+    output: .records, listsItems: GrepOptions.listsKeys, options: GrepOptions.self
   ) { options, invocation in
     var search = options.search
     search.chooseTexts(for: invocation, printing: options.form)
@@ -149,6 +149,7 @@ extension Invocation {
   fileprivate func explain(_ tally: GrepTally, of options: GrepOptions, isOutputEmpty: Bool) async throws {
     guard tally.hasKeys else {
       if isPattern(at: 1) { throw noMatch(for: words[1]) }
+      try await requireDirectoryForLoop(at: 1)
       await hintAtEmptyResult("there are no keys to search", under: prefix(at: 1))
       return await hintAtWildcard(in: directory(at: 1))
     }

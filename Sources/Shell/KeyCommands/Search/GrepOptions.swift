@@ -53,11 +53,14 @@ struct GrepOptions: CommandOptions {
     }
   }
 
+  private static let keyListFlags = [GrepFlags.keysOnly, GrepFlags.matchingKeys, GrepFlags.otherKeys]
+
+  static func listsKeys(_ flags: FlagValues) -> Bool { !flags[GrepFlags.quiet] && keyListFlags.contains { flags[$0] } }
+
   /// Chooses the output form, with GNU grep's precedence among -q, -l, -L and -c.
   private static func form(in arguments: some Arguments, selectsNoLine: Bool) -> Form {
     if arguments[GrepFlags.quiet] { return .nothing }
-    let keyListFlags = [GrepFlags.keysOnly, GrepFlags.matchingKeys, GrepFlags.otherKeys].filter { arguments[$0] }
-    if let last = arguments.flags.inOrder(keyListFlags.map(\.flag)).last {
+    if let last = arguments.flags.inOrder(keyListFlags.filter { arguments[$0] }.map(\.flag)).last {
       return last.name == GrepFlags.otherKeys.flag.name ? .otherKeys : .keys
     }
     // With -m 0, GNU grep doesn't even print counts of zero.

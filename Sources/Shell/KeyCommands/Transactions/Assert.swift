@@ -41,7 +41,7 @@ extension Command {
     ], effects: .readsKeys, syntax: .comparisons
   ) { invocation in
     // Don't retry in an atomic script or a dry run, which read one fixed revision, so that waiting would be pointless.
-    let limit = invocation.session.settings.writes.isHeldBack ? .zero : invocation[within]
+    let limit = invocation.session.holdsWritesBack ? .zero : invocation[within]
     if let inner = invocation.inner {  // The command after --fails or --fails-with.
       return try await retrying(for: limit) { try await expectFailure(of: inner, invocation) }
     }

@@ -240,7 +240,8 @@ struct TransactionReader {
       words.append(expanded)
       return expanded
     }
-    let compare = Comparison(typed, from: invocation.viewpoint).compare
+    let isFullName = words[1].hasListedName(at: 0)
+    let compare = Comparison(typed, from: isFullName ? Viewpoint() : invocation.viewpoint).compare
     if compare.target == .value {  // A key that is compared with a secret variable is treated as secret too.
       invocation.traceComparison(of: compare.key, with: compare.value, from: words.last?.tracedValues ?? [])
     }

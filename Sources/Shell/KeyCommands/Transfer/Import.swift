@@ -69,7 +69,7 @@ extension Command {
     // Deletions are steps too.
     let unchangedCount = summary.emptyStepCount - summary.leftWithEndedLease.count
     let sourceKeyCount = summary.stepCount + unchangedCount - summary[.delete].count
-    if !plan.isPreviewed, !invocation.session.settings.writes.isHeldBack, summary[.delete].count > 0 {
+    if !plan.isPreviewed, !invocation.session.holdsWritesBack, summary[.delete].count > 0 {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
     }
     if !plan.isDryRun || !invocation.personReadsResults {
@@ -79,7 +79,7 @@ extension Command {
       if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }
       // If nothing was written, report the current revision, at which the keys already match the source.
       if outcome.revision == nil, invocation.printsFields, !plan.isDryRun,
-        !invocation.session.settings.writes.isHeldBack
+        !invocation.session.holdsWritesBack
       {
         outcome.revision = try? await invocation.etcd.currentRevision()
       }

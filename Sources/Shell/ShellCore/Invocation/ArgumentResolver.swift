@@ -118,6 +118,7 @@ extension Invocation {
     let atSignOffset = key.count
     if expandsPatterns, !word.activeSymbols.contains(atSignOffset) { return (word.data, nil) }  // A literal @.
     let isFromVariable = word.valueParts.contains { $0.contains(atSignOffset) }
+    if isFromVariable, !word.itemParts.isEmpty { return (word.data, nil) }  // An item of `each` is data.
     let expectsRevision = parameter.kind == .pastKey || parameter.kind == .revision
     if !expectsRevision {
       // Accept `KEY@REVISION` where patterns expand, or in a read whose results a person sees, as it may be copied from

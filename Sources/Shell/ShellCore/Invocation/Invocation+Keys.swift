@@ -155,7 +155,7 @@ extension CommandTable.Parsed {
     let runsProgram = command.parameters.last.map { $0.kind == .text && $0.isRepeated } ?? false
     let end = runsProgram ? leadingWordCount : words.count
     return words.enumerated().map { index, word in
-      guard index < end else { return word }
+      guard index < end, !word.hasListedName(at: 0) else { return word }
       // Don't resolve a here-document that takes the place of a repeated last parameter.
       let isTrailingDocument =
         word.origin == .hereDocument && index >= command.parameters.count - 1 && command.maximumWords == .max

@@ -68,7 +68,7 @@ extension Invocation {
     guard checksSlash, word.endsInUnquotedSlash, namesOneKey, !isTakenAsDirectory else { return nil }
     return .badArguments(
       "no key is named \(word.shown), and \(command.name) would not apply to the keys in that directory",
-      remedy: "add --prefix for the keys in the directory, or quote the name", at: word)
+      remedy: "add --prefix for the keys in the directory" + (word.endsBare ? ", or quote the name" : ""), at: word)
   }
 
   private func hasPattern(at index: Int) -> Bool { KeyPattern(wholeKey: patternText(at: index)).hasWildcards }
@@ -91,5 +91,6 @@ extension Invocation {
 }
 
 extension Word {
-  var endsInUnquotedSlash: Bool { endsBare && bytes.last == DirectoryPath.separator }
+  /// A directory from a listing counts too, because it doesn't stand for a key with that name either.
+  var endsInUnquotedSlash: Bool { bytes.last == DirectoryPath.separator && (endsBare || endsInListedDirectory) }
 }

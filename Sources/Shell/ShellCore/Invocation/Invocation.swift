@@ -17,6 +17,7 @@ package struct Invocation: Arguments, Sendable {
   package private(set) var documentForFlag: Word?
   /// The command that a wrapper such as `time` or `let` runs.
   package var inner: CommandTable.Parsed? { nesting?.inner }
+  package var loop: Loop? { nesting?.loop }
   private let nesting: CommandTable.Parsed.Nesting?
   private let redirection: Redirection?
   /// The number that the command's job will get; nil if it runs in the foreground.

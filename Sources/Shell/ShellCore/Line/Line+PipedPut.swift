@@ -22,16 +22,18 @@ extension Line {
     }
     return (source, Statement(words: put, line: statement.line))
   }
+
+  /// The line as a `put` that takes its value from a pipeline. Nil for other lines, and if the `put` has its own value.
+  package func storingPipeline(readBy read: (Statement) -> Line) -> Line? {
+    guard let (source, put) = pipedPut else { return nil }
+    let putLine = read(put)
+    if let parsed = try? putLine.command.get(), parsed.command.name != "put" || parsed.words.count > 1 { return nil }
+    return Line(self, as: putLine, readingFrom: read(source))
+  }
 }
 
 extension Session {
-  /// The line as a `put` that takes its value from a pipeline. Nil for other lines, and if the `put` has its own value.
-  package func lineStoringPipeline(_ line: Line) -> Line? {
-    guard let (source, put) = line.pipedPut else { return nil }
-    let putLine = self.line(put)
-    if let parsed = try? putLine.command.get(), parsed.command.name != "put" || parsed.words.count > 1 { return nil }
-    return Line(line, as: putLine, readingFrom: self.line(source))
-  }
+  package func lineStoringPipeline(_ line: Line) -> Line? { line.storingPipeline(readBy: self.line) }
 }
 
 extension CommandTable.Parsed {

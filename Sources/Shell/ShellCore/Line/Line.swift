@@ -29,7 +29,12 @@ package struct Line: Sendable {
   /// - Parameter expander: nil if the variables are not known, which leaves each `$NAME` as it is.
   package init(_ statement: Statement, _ table: CommandTable, _ settings: Settings, _ expander: VariableExpander? = nil)
   {
-    var reader = LineReader(statement, table, settings, expander)
+    self.init(LineReader(statement, table, settings, expander))
+  }
+
+  init(_ reader: consuming LineReader) {
+    var reader = reader
+    let statement = reader.statement
     do throws(ShellError) {
       try reader.refuseSpaceAfterBackslash()
       var parsed = try reader.command(from: 0)
@@ -125,7 +130,7 @@ extension CommandTable.Parsed {
   /// The command and those that it runs, from the outside in: `time put /a 1`, `put /a 1`.
   package var layers: [CommandTable.Parsed] {
     guard command.syntax != .quotation, let inner else { return [self] }  // `explain` doesn't run its command.
-    return [self] + inner.layers
+    return [self] + inner.layers + (loop?.sample.layers ?? [])
   }
 
   /// True if the command may take a script's next lines as its input, or as a password.

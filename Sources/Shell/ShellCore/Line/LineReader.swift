@@ -9,16 +9,18 @@ struct LineReader {
   let settings: Settings
   /// Nil if the variables are not known, so that each `$NAME` stays as it is.
   let expander: VariableExpander?
-  let statement: Statement
+  private(set) var statement: Statement
   private(set) var words: [Word]
   /// The number of leading words whose variables have been replaced.
   private var expandedCount = 0
   private var aliasEnd = 0  // The position after the words that came from an alias.
   private(set) var tailWordCount: Int?  // The number of words from the operator on; nil until it is known.
   private(set) var assignedName: String?
-  private(set) var isVariableMissing = false
+  var isVariableMissing = false
   var mistake: ShellError?  // See `Line.mistake`.
   var refusedOperator: Word?
+  /// True for the command after `each NAME`.
+  var isInLoop = false
 
   /// Wrappers are parsed recursively, so unlimited nesting could overflow the stack.
   private static let depthLimit = 64
@@ -80,6 +82,7 @@ struct LineReader {
   private mutating func expandedCommand(from start: Int, depth: Int) throws(ShellError) -> CommandTable.Parsed {
     let head = try readHead(in: start..<words.count)
     let command = head.parsed.command
+    if command.syntax == .loop { throw .loopWithoutList(at: head.first) }
     if command.syntax.takesCommand, let innerStart = try innerStart(after: head) {
       if command.syntax == .assignment { try readAssignment(words[head.end..<nextOperator(from: head.end)]) }
       return try wrapper(head, around: innerStart, depth: depth)
@@ -87,13 +90,42 @@ struct LineReader {
 
     let end = operatorIndex(after: head)
     tailWordCount = words.count - end
+    if end < words.count || command.runsSystemLine, let text = try loopText(after: head, operatorAt: end) {
+      return try loop(text, over: head, from: start)
+    }
+    return try simpleCommand(head, from: start, operatorAt: end)
+  }
+
+  /// Reads a command that runs no other one, with its pipe or redirection.
+  private mutating func simpleCommand(_ head: CommandTable.Head, from start: Int, operatorAt end: Int) throws(ShellError)
+    -> CommandTable.Parsed
+  {
+    let command = head.parsed.command
     if command.syntax != .definition { try expandVariables(upTo: end, for: command) }
     var parsed = try table.parse(words[head.end..<end], after: head)
     if mistake == nil { mistake = mistake(in: parsed, words[start..<end]) }
     if end < words.count { parsed.redirection = try redirection(at: end) }
-    if mistake == nil { mistake = mistypedVariable(forProgramsOf: parsed) }
+    if mistake == nil { mistake = mistypedVariable(forProgramsOf: parsed) ?? unquotedItem(forProgramsOf: parsed) }
     try checkSeparators(in: parsed, words[start..<end])
     return parsed
+  }
+
+  /// Reads `SOURCE | each NAME COMMAND` as `each`, with the source as its inner command.
+  private mutating func loop(_ text: LoopText, over head: CommandTable.Head, from start: Int) throws(ShellError)
+    -> CommandTable.Parsed
+  {
+    // Read the source as if the line ended before `| each`.
+    let whole = (statement: statement, words: words)
+    defer {
+      statement = whole.statement
+      words.replaceSubrange(text.wordIndex..., with: whole.words[text.wordIndex...])
+    }
+    let isSystemLine = head.parsed.command.runsSystemLine
+    statement = text.source(in: words, isSystemLine: isSystemLine)
+    words = statement.words
+    let source = try simpleCommand(head, from: start, operatorAt: isSystemLine ? words.count : text.wordIndex)
+    if let mistake { throw mistake }
+    return try loop(text, over: source, at: head.first, isBackground: whole.statement.isBackground)
   }
 
   // MARK: Wrappers
@@ -132,7 +164,7 @@ struct LineReader {
     switch command.syntax {
     case .comparisons: return innerStart(afterFlagIn: arguments, of: command)
     case .assignment: return try innerStart(afterAssignmentIn: arguments, of: command)
-    case .wrapper, .quotation, .definition: return try innerStart(afterParametersIn: arguments, of: command)
+    case .wrapper, .quotation, .definition, .loop: return try innerStart(afterParametersIn: arguments, of: command)
     case .usual, .programAfterDashes, .requests, .literal: return nil
     }
   }
@@ -286,7 +318,7 @@ struct LineReader {
       throw .badArguments(
         "the input redirection (<) must come before the output redirection (\(sign.text))", at: misplacedInput)
     }
-    let text = try text(afterOperatorAt: index)
+    let text = String(decoding: try text(afterOperatorAt: index), as: UTF8.self)
     var line = kind == .pipe ? SystemLine(text) : SystemLine(kind, file: text)
     line.isFromAlias = index < aliasEnd
     if mistake == nil, let variables = expander?.variables, let name = line.unknownName(in: variables) {
@@ -298,18 +330,18 @@ struct LineReader {
   }
 
   /// The rest of the line, for the system shell.
-  private func text(afterOperatorAt index: Int) throws(ShellError) -> String {
+  func text(afterOperatorAt index: Int) throws(ShellError) -> [UInt8] {
     // Use the typed text if the tokenizer kept it for this operator. Count from the end, as an alias may add words.
-    if let tail = statement.tail, statement.words.count - tail.index == words.count - index {
-      return String(decoding: tail.text, as: UTF8.self)
-    }
+    if let tail = statement.tail, statement.words.count - tail.index == words.count - index { return tail.text }
     // Rebuild the text from the words, because the original is not kept for an alias or a second operator.
     let rest = words[(index + 1)...]
     if let document = rest.first(where: { $0.origin == .hereDocument }) {
       throw .badArguments(
         "a here-document cannot be used in this pipeline", remedy: "put the text in a file instead", at: document)
     }
-    return rest.map { $0.origin == .bare ? $0.text : Quoting.quoted($0) }.joined(separator: " ")
+    let isForLoop = rest.contains { $0.isKeyword("each") }  // etch reads that part again, with its JSON and wildcards.
+    func quote(_ word: Word) -> String { isForLoop ? word.sourceText : Quoting.quoted(word) }
+    return Array(rest.map { $0.origin == .bare ? $0.text : quote($0) }.joined(separator: " ").utf8)
   }
 
   // MARK: Variables

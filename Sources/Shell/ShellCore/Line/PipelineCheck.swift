@@ -12,7 +12,7 @@ import ShellTerminal
 /// has left before that is recorded.
 struct PipelineCheck: Sendable {
   /// The programs whose status 1 means "no match" or "false".
-  private static let predicates: Set = [
+  static let predicates: Set = [
     "grep", "egrep", "fgrep", "zgrep", "bzgrep", "xzgrep", "pgrep", "rg", "ag", "ack", "pidof", "diff", "cmp", "test",
     "[", "[[", "expr", "which",
   ]
@@ -102,7 +102,7 @@ struct PipelineCheck: Sendable {
 
   /// Throws if the output is stored, and is empty after a predicate has found nothing. Needs the line's files.
   func refuseEmptyMatch(in output: Console?) throws(ShellError) {
-    guard let output, let result = output.result,
+    guard let output, let result = output.result, ItemList.current == nil,  // A list for `each` may be empty.
       let name = predicateFiles.first(where: { directory == nil || access($0.path, F_OK) == 0 })?.name
     else { return }
     output.flush()

@@ -110,7 +110,7 @@ private final class FileInput: LineInput {
 }
 
 /// Passes on only the errors of a command.
-private struct DiscardedOutput: Console.Sink {
+struct DiscardedOutput: Console.Sink {
   let errors: Console
 
   func write(_ bytes: [UInt8], toErrors: Bool) {

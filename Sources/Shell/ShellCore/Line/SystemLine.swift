@@ -119,7 +119,7 @@ package struct SystemLine: Sendable {
 
 extension SystemCommand {
   /// The words after `>` and, unless `onlyReplaced` is true, after `>>`.
-  fileprivate func targets(onlyReplaced: Bool = false) -> [SystemToken] {
+  func targets(onlyReplaced: Bool = false) -> [SystemToken] {
     redirections.filter { sign, _ in
       let sign = sign.drop(while: \.isNumber)
       return sign == ">" || sign == ">|" || (sign == ">>" && !onlyReplaced)

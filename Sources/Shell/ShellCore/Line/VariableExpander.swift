@@ -4,7 +4,7 @@ import ShellLanguage
 
 /// Replaces the variables in the words of a line, and in the lines that a command such as `txn` reads.
 package struct VariableExpander {
-  let variables: Variables
+  var variables: Variables
   let table: CommandTable
   /// The current directory, which may make a key's name secret.
   let directory: [UInt8]

@@ -108,7 +108,8 @@ extension Runbook {
     let setsOption = name == "set" && words.dropFirst().first?.text.wholeMatch(of: /-[a-zE]+;?/) != nil
     if setsOption || Self.shellKeywords.contains(name) {
       error.cause = "etch does not support Bash's `\(name)`"
-      return error.advising(generalRemedy)
+      let isLoop = ["for", "while", "until"].contains(name)  // Its own remedy leads to `each`.
+      return isLoop ? error : error.advising(generalRemedy)
     }
     guard isShellScript else { return nil }
     // The error's own remedy leads to a command for keys, but the line may be about local files.

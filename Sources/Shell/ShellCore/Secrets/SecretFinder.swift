@@ -38,7 +38,7 @@ package struct SecretFinder {
 
   let table: CommandTable
   let settings: Settings
-  let variables: Variables
+  private(set) var variables: Variables
   /// The directory of relative keys.
   package var directory: [UInt8]
   /// Whether to treat an unknown command as a possibly mistyped `login` or `put`.
@@ -69,6 +69,9 @@ package struct SecretFinder {
   }
 
   package func secrets(in words: [Word]) -> [Secret] {
+    if let pipe = words.indices.dropLast(2).first(where: { words[$0].sign == .pipe && words[$0 + 1].isKeyword("each") }) {
+      return secrets(in: words, aroundLoopAt: pipe)
+    }
     let items = words.enumerated().map { index, word in Item(word, at: index) }
     var finder = self
     var found: [Secret] = []
@@ -88,6 +91,18 @@ package struct SecretFinder {
       if word.sign != nil { finder.suspectsTypos = false }
     }
     return found + finder.secrets(inCommand: items[start...], before: [])
+  }
+
+  /// Searches both sides of `| each NAME`. The items are judged by the words that select them, as in `find password`.
+  private func secrets(in words: [Word], aroundLoopAt pipe: Int) -> [Secret] {
+    guard depth < Self.depthLimit else { return words.indices.flatMap { Item(words[$0], at: $0).secret() } }
+    let start = pipe + 3
+    var finder = nested
+    if let selector = words[..<pipe].dropFirst().first(where: { Secrets.isSecretName($0.bytes) }) {
+      finder.variables.setParameter(selector.bytes, as: words[pipe + 2].text)
+    }
+    return secrets(in: Array(words[..<pipe]))
+      + finder.secrets(in: Array(words[start...])).map { Secret(index: start + $0.index, range: $0.range) }
   }
 
   /// Splits a text with a syntax error, or one for another shell.

@@ -38,6 +38,7 @@ extension Session {
   {
     var position = position
     if let viewpoint { position.viewpoint = viewpoint }
+    if let stagedOverlay { position.etcd = stagedOverlay }
     let guards = Guards(self, position.settings, position.viewpoint)
     let effects = parsed.effects
     let isCaptured = output?.result != nil  // `let` stores the output.
@@ -76,7 +77,7 @@ extension Session {
     // Make writes conditional on the script's locks, if it has any. Other commands get a client that can't write.
     var etcd: any Etcd = mayWrite ? (jobs.fence(position.etcd) ?? position.etcd) : ReadOnlyEtcd(position.etcd)
     var recorder: WriteRecorder?
-    if mayWrite, conventions.keepsJournal, !effects.contains(.undoes) {
+    if mayWrite, conventions.keepsJournal, !effects.contains(.undoes), stagedOverlay == nil {
       recorder = WriteRecorder(
         etcd, title: parsed.command.name, isReversible: !effects.contains(.administers), keepsValues: isTypedAtPrompt)
     }

@@ -164,7 +164,7 @@ package final class Session: Sendable {
 
   /// The session state that a command starts with, read under a single lock.
   struct Position {
-    let etcd: any Etcd
+    var etcd: any Etcd
     let commandTimeout: Duration?
     let settings: Settings
     var viewpoint: Viewpoint

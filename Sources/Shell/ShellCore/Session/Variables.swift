@@ -20,6 +20,8 @@ package struct Variables: Sendable {
   package private(set) var traced: [String: TracedValue] = [:]
   /// The variables whose `let` has failed. The system shell would take them for empty ones.
   private(set) var withdrawn: Set<String> = []
+  /// The variables that hold an item of `each`.
+  private(set) var items: [String: ItemKind] = [:]
   /// True in a check of a script, where made-up values stand for the results of `let`.
   package var hasPlaceholders = false
 
@@ -46,8 +48,27 @@ package struct Variables: Sendable {
       openEnded.remove(name)
     }
     set(name, to: value, trace: trace)
+    // In `let quota = echo $tenant/quota`, the result is a full name too.
+    items[name] = source?.bytes == value && source?.hasListedName(at: 0) == true ? .key : nil
     parameters.remove(name)
     values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
+  }
+
+  /// Sets the variable of `each`.
+  package mutating func bind(_ name: String, to item: Item) {
+    set(name, to: item.bytes, trace: item.trace)
+    items[name] = item.kind
+    parameters.remove(name)
+    openEnded.remove(name)
+  }
+
+  /// Gives a variable the state that it had in `earlier`, where it may not have existed.
+  package mutating func restore(_ name: String, from earlier: Variables) {
+    values[name] = earlier.values[name]
+    traced[name] = earlier.traced[name]
+    items[name] = earlier.items[name]
+    if earlier.parameters.contains(name) { parameters.insert(name) }
+    if earlier.openEnded.contains(name) { openEnded.insert(name) }
   }
 
   /// Unsets a variable whose `let` has failed, so that later lines can't use an old value.
@@ -97,11 +118,27 @@ package struct Variables: Sendable {
     guard references.allSatisfy({ values[$0.name] != nil }) else { return }
     if !traced.isEmpty { word.tracedValues += references.compactMap { traced[$0.name] } }
     if let first = references.first, first.place == word.bytes.indices { word.variableName = first.name }
+    let references = items.isEmpty ? references : references.map { absorbingSlash(after: $0, in: word) }
     try word.replace(references, keepingJSON: keepsJSON) { values[$0] ?? [] }
+    if !items.isEmpty {
+      word.itemParts = zip(references, word.valueParts).compactMap { reference, range in
+        items[reference.name].map { Word.ItemPart(range: range, kind: $0) }
+      }
+    }
     // If the last value ended in an empty variable, add an empty part, so that the checks for empty variables find it.
     if let last = references.last, openEnded.contains(last.name), let end = word.valueParts.last?.upperBound {
       word.valueParts.append(end..<end)
     }
+  }
+
+  /// Extends the reference over the next slash if its item ends in one, so that `$tenant/quota` has a single slash.
+  private func absorbingSlash(after reference: Word.Reference, in word: Word) -> Word.Reference {
+    let (name, place) = reference
+    let slash = UInt8(ascii: "/")
+    guard items[name] != nil, values[name]?.last == slash, word.bytes[place.upperBound...].first == slash else {
+      return reference
+    }
+    return (name, place.lowerBound..<(place.upperBound + 1))
   }
 
   /// The variable that a name was probably meant to be.

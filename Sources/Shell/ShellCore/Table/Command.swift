@@ -35,6 +35,8 @@ package final class Command: Sendable {
   package let arityMessage: String?
   /// Returns the request of a line that does nothing but put or delete one key, for `--batch`; nil for other lines.
   let plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)?
+  /// Tells whether a line gives items to `each`. The command must then report them with `willList`.
+  let listsItems: (@Sendable (FlagValues) -> Bool)?
   /// The type into which the command parses its arguments, so that `--check` can validate them; nil if it has none.
   let optionsType: (any CommandOptions.Type)?
   package let run: @Sendable (Invocation) async throws -> Void
@@ -84,8 +86,15 @@ package final class Command: Sendable {
     case quotation
     /// The whole line is kept for later, with its variables and operators: `alias`.
     case definition
+    /// Follows a pipe, and its last words are a command that it runs for each item: `each`.
+    case loop
 
-    var takesCommand: Bool { self == .wrapper || self == .assignment || self == .quotation || self == .comparisons }
+    var takesCommand: Bool {
+      switch self {
+      case .wrapper, .assignment, .quotation, .comparisons, .loop: true
+      case .usual, .programAfterDashes, .requests, .literal, .definition: false
+      }
+    }
   }
 
   /// Where a command can run.
@@ -109,6 +118,7 @@ package final class Command: Sendable {
     except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, output: CommandOutput.Kind = .any,
     place: Place = .anywhere, syntax: Syntax = .usual, runsInBackground: Bool = false, arityMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,
+    listsItems: (@Sendable (FlagValues) -> Bool)? = nil,
     optionsType: (any CommandOptions.Type)? = nil, asking loss: Loss? = nil,
     run body: @escaping @Sendable (Invocation) async throws -> Void
   ) {
@@ -140,6 +150,7 @@ package final class Command: Sendable {
     self.syntax = syntax
     self.runsInBackground = runsInBackground
     self.arityMessage = arityMessage
+    self.listsItems = listsItems
     self.optionsType = optionsType
     let resolver = ArgumentResolver(own: ownFlags, all: self.flags)
     self.resolver = resolver
@@ -162,7 +173,7 @@ package final class Command: Sendable {
   package var needsNode: Bool { group != .session && place != .offline }
 
   /// True if the command runs another command, as `time` and `let` do.
-  var wraps: Bool { syntax == .wrapper || syntax == .assignment }
+  var wraps: Bool { syntax == .wrapper || syntax == .assignment || syntax == .loop }
 
   /// True for `log` and `diff`, which show the history from `--rev` up to the revision that the session is viewing.
   var readsHistory: Bool { effects.isEmpty && parameters.contains { $0.kind == .revision } }

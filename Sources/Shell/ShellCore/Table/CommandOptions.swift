@@ -20,13 +20,14 @@ extension Command {
     output: CommandOutput.Kind = .any, place: Place = .anywhere, syntax: Syntax = .usual,
     runsInBackground: Bool = false, arityMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil, asking loss: Loss? = nil,
+    listsItems: (@Sendable (FlagValues) -> Bool)? = nil,
     options: Options.Type, run body: @escaping @Sendable (Options, Invocation) async throws -> Void
   ) {
     self.init(
       name, aliases: aliases, group: group, summary: summary, parameters: parameters, flags: flags,
       promptFlags: promptFlags, details: details, examples: examples, effects: effects, except: exceptions,
       output: output, place: place, syntax: syntax, runsInBackground: runsInBackground, arityMessage: arityMessage,
-      plainWrite: plainWrite, optionsType: options, asking: loss
+      plainWrite: plainWrite, listsItems: listsItems, optionsType: options, asking: loss
     ) { invocation in try await body(try Options(invocation), invocation) }
   }
 }

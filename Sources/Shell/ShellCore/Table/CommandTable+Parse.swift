@@ -15,27 +15,35 @@ extension CommandTable {
     package var redirection: Redirection?
     private(set) var nesting: Nesting?
 
-    /// Holds `inner` and `aliasUse` on the heap, because few lines have them, and every line is copied several times.
+    /// Holds the next three properties on the heap, because few lines have them, and every line is copied several times.
     final class Nesting: Sendable {
       let inner: Parsed?
       let aliasUse: Statement?
+      let loop: Loop?
 
-      init(inner: Parsed?, aliasUse: Statement?) {
+      init(inner: Parsed?, aliasUse: Statement?, loop: Loop?) {
         self.inner = inner
+        self.loop = loop
         self.aliasUse = aliasUse
       }
     }
 
-    /// The command that a wrapper such as `time` or `let` runs.
+    /// The command that a wrapper such as `time` or `let` runs. For `each`, the command that gives the items.
     package var inner: Parsed? {
       get { nesting?.inner }
-      set { nesting = Nesting(inner: newValue, aliasUse: aliasUse) }
+      set { nesting = Nesting(inner: newValue, aliasUse: aliasUse, loop: loop) }
     }
 
     /// The words as they were typed, if the first is an alias.
     var aliasUse: Statement? {
       get { nesting?.aliasUse }
-      set { nesting = Nesting(inner: inner, aliasUse: newValue) }
+      set { nesting = Nesting(inner: inner, aliasUse: newValue, loop: loop) }
+    }
+
+    /// The part of the line after `each`.
+    package var loop: Loop? {
+      get { nesting?.loop }
+      set { nesting = Nesting(inner: inner, aliasUse: aliasUse, loop: newValue) }
     }
 
     package init(command: Command, words: [Word] = [], flags: FlagValues = FlagValues()) {

@@ -134,7 +134,9 @@ final class Completer: Sendable {
     let isBraced = line.typed.dropLast(typed.count).last == UInt8(ascii: "{")
     let rest = next.prefix(while: Word.isNameCharacter)  // The part of the name after the cursor.
     let hasBrace = isBraced && next.dropFirst(rest.count).first == UInt8(ascii: "}")
-    let fitting = variables.values.filter { $0.key.utf8.reversed().starts(with: rest.reversed()) }  // Ends in `rest`.
+    var values = variables.values
+    if line.words.count > 2, line.words[0].isKeyword("each") { values[line.words[1].text] = Array("item".utf8) }
+    let fitting = values.filter { $0.key.utf8.reversed().starts(with: rest.reversed()) }  // Ends in `rest`.
     let matches = NameMatcher.best(of: fitting.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
     if matches.isEmpty { return nil }
     let policy = SecretPolicy(showsSecrets: session.settings.showsSecrets, marks: session.variables.secretMarks)

@@ -30,10 +30,23 @@ struct Highlighter: Sendable {
   }
 
   func highlights(_ text: String) -> [Highlight] {
+    let bytes = Array(text.utf8)
+    guard let (pipe, each) = LoopText.find(in: bytes) else { return Self.mergedRuns(styles(of: bytes)) }
+    // The text from `each` on is etch's again, and has one more variable.
+    var translator = translator
+    let name = bytes[each...].split(whereSeparator: RequestLine.isBlank).dropFirst().first ?? []
+    translator.variables.bind(String(decoding: name, as: UTF8.self), to: .placeholder)
+    var styles = Highlighter(translator: translator).styles(of: LoopText.blanking(bytes, upTo: each))
+    styles.replaceSubrange(...pipe, with: self.styles(of: Array(bytes[..<pipe])) + [Style.command])
+    return Self.mergedRuns(styles)
+  }
+
+  /// The style of each byte.
+  private func styles(of text: [UInt8]) -> [String] {
     let tokenizer = Tokenizer(rule: table.systemLineRule(settings)) { [translator] in
       translator.awaitsNextLine(after: $0)
     }
-    let line = ScannedLine(Array(text.utf8), by: tokenizer) { readsOwnLines($0) }
+    let line = ScannedLine(text, by: tokenizer) { readsOwnLines($0) }
     var styles = line.places.map { place in
       switch place {
       case .quoted, .hereDocument: Style.string
@@ -55,7 +68,7 @@ struct Highlighter: Sendable {
       }
       if !variables.values.isEmpty { paintVariables(of: words, in: line, &styles) }
     }
-    return Self.mergedRuns(styles)
+    return styles
   }
 
   /// Colours the variables in etch's own words. Text for the system shell may use variables that etch doesn't know.

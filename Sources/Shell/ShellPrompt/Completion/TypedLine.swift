@@ -1,3 +1,4 @@
+import ShellCore
 import ShellFlags
 import ShellLanguage
 
@@ -37,7 +38,11 @@ struct TypedLine: Sendable {
   ///
   /// - Parameter cursor: a UTF-8 offset; nil for the end of the text.
   init?(_ text: some StringProtocol, cursor: Int? = nil, rule: SystemLineRule = .firstWordOnly) {
-    let line = Array(text.utf8)
+    var line = Array(text.utf8)
+    // The text from `each` on is etch's again, even after a `!`.
+    if let loop = LoopText.find(in: Array(line.prefix(cursor ?? line.count))) {
+      line = LoopText.blanking(line, upTo: loop.each)
+    }
     let head = line.prefix(cursor ?? line.count)
     var tokenizer = Tokenizer(rule: rule)
     guard tokenizer.feed(head), let unfinished = tokenizer.unfinished else { return nil }

@@ -1,0 +1,150 @@
+import KeyCommands
+import Keyspace
+import ShellCore
+import ShellFlags
+import ShellLanguage
+import ShellTerminal
+
+extension Command {
+  static let each = Command(
+    "each", group: .session, summary: "Runs a command for each item of a list",
+    parameters: [Parameter("name", .text), Parameter("command", .command, repeated: true)],
+    details: """
+      Write each after a pipe. The rest of the line runs once for each item, with the item in $NAME.
+
+        grep -l '^done$' /jobs | each k del $k
+        !cat hosts.txt | each h put /hosts/$h up
+        ls /tenants | each t source tenant.etch
+
+      `ls`, `find`, `keys`, `grep -l` and `get --keys-only` give full names, whatever the current directory. A directory
+      keeps its final slash, and $NAME/quota has only one. `lease list` and `member list` give IDs, `user list` and
+      `role list` give names, and a program gives its non-empty lines.
+
+      The list is complete before the first command runs, and the first error stops the line. At the prompt, you confirm
+      all changes to keys at once, unless the command has --yes, and `undo` reverts them together.
+      """,
+    examples: ["put /tenants/a/plan free", "ls /tenants | each t put $t/quota 100"], effects: .runsLines,
+    place: .session, syntax: .loop
+  ) { invocation in
+    guard let loop = invocation.loop else { preconditionFailure("each has no command after it") }
+    try await LoopRun(loop: loop, invocation: invocation).run()
+  }
+}
+
+/// One run of an `each` line.
+private struct LoopRun {
+  let loop: Loop
+  let invocation: Invocation
+
+  private var session: Session { invocation.session }
+
+  func run() async throws {
+    // Refuse a forbidden command even if the list is empty, and before its programs run.
+    try Guards(of: session).checkForm(of: loop.sample, isCaptured: invocation.divertedOutput?.result != nil)
+    let needsConfirmation = invocation.asksForConfirmation && loop.mayChangeKeysUnasked
+    if needsConfirmation, await LoopPreview(session: session).isPossible(for: loop.sample) {
+      return try await runWithPreview()
+    }
+    guard let items = try await list() else { return }
+    if needsConfirmation, !items.isEmpty { try await confirmWithoutPreview(items) }
+    try await runCommand(for: items, on: invocation.divertedOutput)
+  }
+
+  /// Returns nil, after telling the user, if a dry run has skipped the line.
+  private func list() async throws -> [Item]? {
+    guard let items = try await invocation.items() else {
+      for layer in loop.sample.layers { session.script.skippedSteps.add(layer, session.variables) }
+      let advice = session.settings.writes.runsKeptPrograms ? "" : "; pass --run-let to run the program"
+      invocation.inform("the dry run skips `each`, because its items are unknown\(advice)")
+      return nil
+    }
+    if items.isEmpty { invocation.hint("the list is empty, so no command was run") }
+    return items
+  }
+
+  /// Runs the commands on an overlay, and then writes their changes together. Their output waits until it is true.
+  private func runWithPreview() async throws {
+    let overlay = OverlayEtcd(invocation.etcd, user: session.node.user, isAtomic: false)
+    let held = HeldOutput(for: invocation)
+    // List on the overlay too, so that a key that changes after it was selected is not written.
+    try await StagedWrites.$overlay.withValue(overlay) {
+      try await runCommand(for: try await list() ?? [], on: held.console)
+    }
+    let output = try held.bytes()
+    let changes = try await overlay.writes()
+    try await invocation.confirmAndWrite(changes)
+    invocation.console.writeRaw(output)
+    if !changes.isEmpty { invocation.teach("undo", saying: "use `undo` to revert the whole line") }
+  }
+
+  private func confirmWithoutPreview(_ items: [Item]) async throws {
+    let name = loop.sample.command.name
+    var facts = items.prefix(ChangeSet.Sample.size).compactMap { $0.shown(as: loop.name, in: session) }
+    if items.count > facts.count { facts.append("… and \(items.count - facts.count) more") }
+    let question = "etch cannot preview these changes; run `\(name)` for \(Self.count(items.count))?"
+    try await invocation.confirm(Question(question, facts: facts))
+  }
+
+  private func runCommand(for items: [Item], on output: Console?) async throws {
+    let earlier = session.variables
+    defer { session.changeVariables { $0.restore(loop.name, from: earlier) } }
+    for (index, item) in items.enumerated() {
+      session.changeVariables { $0.bind(loop.name, to: item) }
+      let line = session.line(of: loop)
+      do {
+        try Task.checkCancellation()
+        try await session.run(try line.validCommand(), on: output)
+      } catch let request as ExitRequest {
+        throw request
+      } catch {
+        let name = item.shown(as: loop.name, in: session) ?? "a secret item"
+        let progress =
+          session.stagedOverlay == nil ? "\(index) of \(Self.count(items.count)) done" : "nothing was written"
+        let stop = "`each` stopped at \(name): \(progress)"
+        guard error is ExitAfterReport else { throw invocation.failure(line.masked(error, in: session), leaving: stop) }
+        invocation.inform(stop)
+        throw error
+      }
+    }
+  }
+
+  private static func count(_ items: Int) -> String { items == 1 ? "1 item" : "\(items) items" }
+}
+
+extension Loop {
+  fileprivate var mayChangeKeysUnasked: Bool {
+    let layers = sample.layers
+    if layers.contains(where: { $0.flags[Confirmation.yes] }) { return false }
+    return layers.contains { $0.effects.contains(.writesKeys) || $0.effects.contains(.runsLines) }
+  }
+}
+
+/// Keeps the results of commands, in the form that they would have had on the invocation's console.
+private struct HeldOutput {
+  /// Hides the ``KeptResult``, from which a command would conclude that `let` stores its output.
+  private struct Sink: Console.Sink {
+    let kept: KeptResult
+
+    func write(_ bytes: [UInt8], toErrors: Bool) { kept.write(bytes, toErrors: toErrors) }
+  }
+
+  let console: Console
+  private let kept: KeptResult
+
+  init(for invocation: Invocation) {
+    let real = invocation.console
+    var destination = Console.Destination.stream
+    if real.isTerminal { destination = .terminal(isColored: real.isColored) }
+    if real.isRedirected { destination = .redirection(isPlain: real.isPlain) }
+    kept = KeptResult(errors: invocation.session.console)
+    console = Console(sink: Sink(kept: kept), to: destination)
+  }
+
+  func bytes() throws(ShellError) -> [UInt8] {
+    console.flush()
+    guard kept.isFull else { return kept.output }
+    throw ShellError(
+      "the output is larger than \(KeptResult.limit), so nothing was written",
+      remedy: "select fewer items, or add --yes to the command to run it without a preview")
+  }
+}

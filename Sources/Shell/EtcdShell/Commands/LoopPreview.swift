@@ -1,0 +1,53 @@
+import KeyCommands
+import Platform
+import ShellCore
+import ShellFlags
+
+/// Decides whether the command of an `each` can run before the user has confirmed it, because it has no lasting effect
+/// except on keys.
+struct LoopPreview {
+  let session: Session
+
+  private static let groups: Set<Command.Group> = [.keys, .navigation, .revisions, .v2, .session]
+  private static let effects: Effects = [.readsKeys, .writesKeys, .readsFiles, .readsInput, .runsLines, .configures]
+
+  func isPossible(for parsed: CommandTable.Parsed) async -> Bool {
+    guard parsed.command === Command.source else { return changesOnlyKeys(parsed) }
+    guard parsed.redirection == nil, parsed.words[0].valueParts.isEmpty,
+      !isSpecialFile(parsed.words[0].text), let reader = try? session.reader(sourcing: parsed.words[0])
+    else { return false }
+    reader.use(session.systemLineRule)
+    let settings = session.settings
+    do {
+      while let statement = try await reader.nextStatement() {
+        let typed = Line(statement, session.table, settings)
+        let line = typed.storingPipeline { Line($0, session.table, settings) } ?? typed
+        guard changesOnlyKeys(try line.command.get()) else { return false }
+      }
+      return true
+    } catch {
+      return false
+    }
+  }
+
+  /// True for a pipe or a device, whose lines would be missing after they were read here.
+  private func isSpecialFile(_ path: String) -> Bool {
+    var info = stat()
+    return stat(path, &info) == 0 && info.st_mode & S_IFMT != S_IFREG
+  }
+
+  private func changesOnlyKeys(_ parsed: CommandTable.Parsed) -> Bool {
+    var isStored = false  // A program that only computes a value may run, as in an atomic script.
+    for layer in parsed.layers {
+      let command = layer.command
+      // `exit` would drop the writes, `log` needs the real history, and an alias may stand for anything.
+      let isExcluded = [Command.source, .each, .exit, .log, .alias].contains { $0 === command }
+      let effects = isStored ? layer.effects.subtracting(.runsPrograms) : layer.effects
+      guard !isExcluded, Self.groups.contains(command.group), effects.isSubset(of: Self.effects),
+        isStored || layer.externalPrograms.isEmpty, !layer.allEffects.contains(.writesFiles)
+      else { return false }
+      if command.syntax == .assignment || layer.storesPipeline { isStored = true }
+    }
+    return true
+  }
+}

@@ -1,0 +1,29 @@
+/// What the variable of `each` holds.
+package enum ItemKind: Sendable {
+  /// A line from a program, an ID, or the name of a user or role.
+  case text
+  /// The full name of a key or directory from a listing. The current directory doesn't apply to it.
+  case key, directory
+}
+
+extension Word {
+  /// The place at which an item of `each` was inserted.
+  package struct ItemPart: Sendable, Equatable {
+    package let range: Range<Int>
+    package let kind: ItemKind
+
+    package init(range: Range<Int>, kind: ItemKind) {
+      self.range = range
+      self.kind = kind
+    }
+  }
+
+  /// True if a listed key or directory begins at this offset, so that the name from there on is a full one.
+  package func hasListedName(at offset: Int) -> Bool {
+    itemParts.contains { $0.range.lowerBound == offset && $0.kind != .text }
+  }
+
+  package var endsInListedDirectory: Bool {
+    itemParts.last.map { $0.kind == .directory && $0.range.upperBound == bytes.count } ?? false
+  }
+}
