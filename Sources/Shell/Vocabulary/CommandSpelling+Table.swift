@@ -236,10 +236,12 @@ extension CommandSpelling {
     Self("subscribe|addwatch <key>", "watch <key>"),
     Self(
       "wait <key>", "await <key>",
-      caveat: "It waits for a change; to wait until a key exists, use `assert 'version(KEY) > 0' --within 30s`"),
+      caveat: "It waits for a change; to wait until a key exists, use `assert 'version(KEY) > 0' --within 30s`, "
+        + "and for a directory `assert 'count(DIRECTORY/) >= 1' --within 30s`"),
     Self(
       "wait|ready",
-      advice: "to wait until etcd is ready, use `etch --dial-timeout 30s endpoint health`; for a key, use `await KEY`"),
+      advice: "to wait until etcd is ready, use `etch --dial-timeout 30s endpoint health`; for a change, use "
+        + "`await KEY`; for keys in a directory, use `assert 'count(DIRECTORY/) >= 1' --within 30s`"),
   ]
 
   private static let writingKeys: [Self] = [

@@ -27,6 +27,8 @@ extension Command {
       =, !=, < or > and the expected value. Values are compared as bytes, so 10 is less than 9; use number(KEY) to
       compare them as numbers. A missing key has version 0, and any comparison of its value is false.
 
+      count(DIRECTORY) is the number of keys under a directory, at any depth. count and number also take >= and <=.
+
       cluster(id), cluster(revision) and cluster(health) compare the cluster's ID in hexadecimal, its current revision,
       and the verdict of `status`, such as healthy. On a terminal, etch also says when these have passed.
 
@@ -37,6 +39,7 @@ extension Command {
     examples: [
       "put /app/port 8080", "assert value(/app/port) = 8080 and version(/app/old) = 0",
       "assert mod(/app/port) > 1 --within 5s", "assert number(/app/port) > 1023",
+      "assert count(/app/) >= 1 --within 30s",
       "assert --fails-with 'already exists' put /app/port 1 --if-absent",
     ], effects: .readsKeys, syntax: .comparisons
   ) { invocation in
@@ -135,14 +138,8 @@ extension Invocation {
   func firstUnmet(
     of comparisons: [Comparison], at revision: Int64? = nil, refusesMisorder: Bool = false
   ) async throws -> (index: Int, found: String)? {
-    let found = try await etcd.ranges(
-      comparisons.map { comparison in
-        .with {
-          $0.key = comparison.compare.key
-          $0.revision = revision ?? viewpoint.revision
-        }
-      }
-    ).map(\.kvs.first)
+    let responses = try await etcd.ranges(comparisons.map { $0.request(at: revision ?? viewpoint.revision) })
+    let found = zip(comparisons, responses).map { $0.subject(in: $1) }
     for (comparison, kv) in zip(comparisons, found) where refusesMisorder && comparison.misordersNumbers(in: kv) {
       throw ShellError.badArguments(
         "\(comparison.text(under: secretPolicy)) compares bytes, which sort these numbers in another order",

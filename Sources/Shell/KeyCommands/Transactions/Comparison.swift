@@ -15,8 +15,12 @@ import ShellOutput
 /// `mod(/app/port) > 3`.
 package struct Comparison {
   private(set) var compare: Compare
-  /// True for `number(KEY)`. Only `assert` supports it, because etcd itself compares values as bytes.
-  private var isNumeric = false
+  private var quantity: Quantity?
+  /// True for `>=` and `<=`, which only a ``Quantity`` has.
+  private var includesEqual = false
+
+  /// The targets that only `assert` has, because etcd compares values as bytes, and can't compare counts.
+  package enum Quantity: String, CaseIterable { case number, count }
 
   package static let targets = ["version", "create", "mod", "value", "lease"]
   package static let signs = ["=", "!=", "<", ">"]
@@ -30,20 +34,64 @@ package struct Comparison {
   }
 
   init(_ words: ArraySlice<Word>, for invocation: Invocation, takesNumbers: Bool = false) async throws {
-    let isNumeric = takesNumbers && words.first?.bytes.starts(with: "number(".utf8) == true
-    self.init(try Self.parse(words, target: isNumeric ? "value" : nil), from: invocation.viewpoint)
-    self.isNumeric = isNumeric
-    if compare.target == .value {  // A key that is compared with a secret variable is treated as secret too.
+    let typed = try TypedComparison(words)
+    let quantity = takesNumbers ? Quantity(rawValue: typed.target) : nil
+    let includesEqual = quantity != nil && [">=", "<="].contains(typed.sign)
+    let compare = try Self.compare(
+      typed, target: quantity == nil ? nil : "value", sign: includesEqual ? String(typed.sign.prefix(1)) : nil,
+      at: words.first)
+    self.init(compare, from: typed.hasListedKey ? Viewpoint() : invocation.viewpoint)
+    self.quantity = quantity
+    self.includesEqual = includesEqual
+    try await check(words, for: invocation)
+  }
+
+  private func check(_ words: ArraySlice<Word>, for invocation: Invocation) async throws {
+    if compare.target == .value, quantity != .count {  // A key that is compared with a secret variable is treated as secret too.
       let value = compare.value
       let variables = words.flatMap { VariableUses(in: $0).variables(in: value) }
       invocation.traceComparison(of: compare.key, with: value, from: variables)
     }
-    if isNumeric, Self.number(compare.value) == nil {
+    if quantity != nil, Self.number(compare.value) == nil {
       throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
     }
     invocation.noteLiteralQuotes(in: words)
-    if let key = keyAsTyped(in: words[words.startIndex]) { try await invocation.refuseSeveralKeys(inComparison: key) }
+    if quantity == .count {
+      try await checkDirectory(in: words[words.startIndex], for: invocation)
+    } else if let key = keyAsTyped(in: words[words.startIndex]) {
+      try await invocation.refuseSeveralKeys(inComparison: key)
+    }
     try await invocation.checkSlash(of: compare.key, inComparison: words[words.startIndex])
+  }
+
+  /// Throws if `count(…)` would be 0 only because it doesn't name a directory.
+  private func checkDirectory(in word: Word, for invocation: Invocation) async throws {
+    func refusal(_ problem: String, remedy: String) -> ShellError {
+      .badArguments("count needs a directory, but \(problem)", remedy: remedy, at: word)
+    }
+    let name = Quoting.quoted(compare.key)
+    if keyAsTyped(in: word)?.hasActiveWildcard == true {
+      throw refusal("\(name) is a pattern", remedy: "name a directory, as in `count(/services/api/) >= 1`")
+    }
+    if word.valueParts.contains(where: { $0.isEmpty && "(/".utf8.contains(word.bytes[..<$0.lowerBound].last ?? 0) }) {
+      throw refusal("a variable is empty", remedy: "check the `let` command or -v flag that sets the variable")
+    }
+    guard DirectoryPath.prefix(of: compare.key) != compare.key,
+      (try? await invocation.etcd.pairs(of: [compare.key]).isEmpty) == false,
+      try await invocation.etcd.isDirectoryEmpty(compare.key)
+    else { return }
+    throw refusal("\(name) is a key", remedy: "use `version(KEY) > 0` for a key, or add a slash for the directory")
+  }
+
+  /// The read whose response decides the comparison.
+  func request(at revision: Int64) -> RangeRequest {
+    guard quantity == .count else { return RangeRequest(KeyRange(key: compare.key), at: revision) { _ in } }
+    return RangeRequest(KeyRange(prefix: DirectoryPath.prefix(of: compare.key)), at: revision) { $0.countOnly = true }
+  }
+
+  /// The key in the response to ``request(at:)``. A count is given as the value of a key.
+  func subject(in response: RangeResponse) -> KeyValue? {
+    quantity == .count ? KeyValue(compare.key, Data("\(response.count)".utf8)) : response.kvs.first
   }
 
   /// The key with its unquoted wildcards and final slash; nil if the name has quotes, or neither of the two.
@@ -56,11 +104,11 @@ package struct Comparison {
     key.rewrite(to: Array(word.bytes[..<end]))
     let endsInVariable = key.valueParts.contains { $0.contains(end - 1) }
     key.rewrite(to: Array(compare.key))
-    key.endsBare = !endsInVariable
+    key.endsBare = !endsInVariable || word.itemParts.contains { $0.kind == .directory && $0.range.upperBound == end }
     return key
   }
 
-  func holds(for found: KeyValue?) -> Bool { isNumeric ? holdsForNumbers(found) ?? false : compare.holds(for: found) }
+  func holds(for found: KeyValue?) -> Bool { quantity == nil ? compare.holds(for: found) : holdsForNumbers(found) ?? false }
 
   /// True if both sides are numbers that sort differently as bytes, like 10 and 9.
   func misordersNumbers(in found: KeyValue?) -> Bool {
@@ -77,6 +125,7 @@ package struct Comparison {
     var order = Compare.CompareResult.equal
     if actual < expected { order = .less }
     if actual > expected { order = .greater }
+    if includesEqual, order == .equal { return true }
     return compare.result == .notEqual ? order != .equal : order == compare.result
   }
 
@@ -98,7 +147,7 @@ package struct Comparison {
     }
     let (subject, value) = field(of: expected, under: policy)
     let signs: [Compare.CompareResult: String] = [.notEqual: "!=", .less: "<", .greater: ">"]
-    return "\(subject) \(signs[compare.result] ?? "=") \(value)"
+    return "\(subject) \(signs[compare.result] ?? "=")\(includesEqual ? "=" : "") \(value)"
   }
 
   /// The error for a comparison that doesn't hold. `assert --fails-with` can also match it with secrets unmasked.
@@ -118,8 +167,9 @@ package struct Comparison {
 
   private func field(of kv: KeyValue, under policy: SecretPolicy) -> (subject: String, value: String) {
     let key = Quoting.quoted(compare.key)
-    let valueTarget = isNumeric ? "number" : "value"
+    let valueTarget = quantity?.rawValue ?? "value"
     return switch compare.target {
+    case .value where quantity == .count: ("count(\(key))", Quoting.quoted(kv.value))
     case .value where policy.hidesInError(kv.value, named: compare.key): ("\(valueTarget)(\(key))", Secrets.mask)
     case .value where kv.value.count > 200: ("\(valueTarget)(\(key))", Quoting.shown(Array(kv.value)))  // Truncated.
     case .value: ("\(valueTarget)(\(key))", Quoting.quoted(kv.value))
@@ -133,11 +183,16 @@ package struct Comparison {
   /// Reads a comparison from the words of a command line, with or without spaces around the operator. If `target` is
   /// not nil, it replaces the target that was typed, such as `mod`.
   static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {
-    let typed = try TypedComparison(words)
+    try compare(try TypedComparison(words), target: target, sign: nil, at: words.first)
+  }
+
+  private static func compare(_ typed: TypedComparison, target: String?, sign: String?, at word: Word?)
+    throws(ShellError) -> Compare
+  {
     do throws(ShellError) {
-      return try compare(target ?? typed.target, typed.key, typed.sign, typed.value, in: typed.line)
+      return try compare(target ?? typed.target, typed.key, sign ?? typed.sign, typed.value, in: typed.line)
     } catch {
-      throw ShellError(error.message, remedy: error.remedy, at: words.first)
+      throw ShellError(error.message, remedy: error.remedy, at: word)
     }
   }
 
@@ -193,7 +248,9 @@ package struct Comparison {
     case ">": compare.result = .greater
     case "<": compare.result = .less
     default:
-      throw ShellError("malformed comparison: \(line)", remedy: "use one of the operators =, !=, < and >")
+      throw ShellError(
+        "malformed comparison: \(line)",
+        remedy: "use one of the operators =, !=, < and >; `assert` also has >= and <= for number(KEY) and count(DIR/)")
     }
     func number() throws(ShellError) -> Int64 {
       let text = String(decoding: value, as: UTF8.self)
@@ -226,7 +283,8 @@ package struct Comparison {
     default:
       throw ShellError(
         "malformed comparison: \(line) (unknown target \(target))",
-        remedy: "the comparison target must be `version`, `create`, `mod`, `value` or `lease`")
+        remedy: "the comparison target must be `version`, `create`, `mod`, `value` or `lease`"
+          + (Quantity(rawValue: target) == nil ? "" : "; only `assert` has `\(target)`"))
     }
     return compare
   }

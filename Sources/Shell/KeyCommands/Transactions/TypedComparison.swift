@@ -18,6 +18,8 @@ struct TypedComparison {
   let line: String
   private(set) var target = ""
   private(set) var key: [UInt8] = []
+  /// True if the key begins with a name that `each` got from a listing.
+  private(set) var hasListedKey = false
   private(set) var sign = ""
   private(set) var value: [UInt8] = []
   /// A warning for the user if quotes or spaces that look like syntax were taken literally.
@@ -35,6 +37,8 @@ struct TypedComparison {
     }
     target = String(decoding: first.bytes[..<open], as: UTF8.self)
     let rest = texts[0][(open + 1)...]
+    let isKeyQuoted = rest.first.map { $0.isTyped && Self.quotes.contains($0.byte) } ?? false
+    hasListedKey = first.hasListedName(at: rest.startIndex + (isKeyQuoted ? 1 : 0))
     // True if the word may still contain quotes that are syntax, because it comes from a system shell or is quoted from
     // before its `(`. In `value(/a)='""'`, the tokenizer has already removed those quotes.
     let hasRawQuotes =
@@ -157,7 +161,7 @@ struct TypedComparison {
     let typed = String(decoding: text.filter(\.isTyped).map(\.byte), as: UTF8.self)
     guard typed.contains("("),
       typed.contains(
-        /[\s&|,;][(!]*(?:ver(?:sion)?|c(?:reate)?|m(?:od)?|val(?:ue)?|lease|number|cluster)\([^()]*\)\s*[=!<>]/)
+        /[\s&|,;][(!]*(?:ver(?:sion)?|c(?:reate)?|m(?:od)?|val(?:ue)?|lease|number|count|cluster)\([^()]*\)\s*[=!<>]/)
     else { return }
     throw malformed("quote each comparison separately, or else only the value")
   }

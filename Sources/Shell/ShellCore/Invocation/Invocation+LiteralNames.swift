@@ -42,13 +42,16 @@ extension Invocation {
   package func refuseSeveralKeys(inComparison key: Word) async throws {
     let pattern = KeyPattern(wholeKey: key.patternText)
     guard pattern.hasWildcards || key.endsInUnquotedSlash, !context.isForEtcdctl else { return }
-    if pattern.hasWildcards, expandsPatterns { throw ShellError.unexpandedPattern(key, in: command, taking: "one key") }
+    let counting = "to count the keys in a directory, use `assert count(DIRECTORY/) >= 1`"
+    if pattern.hasWildcards, expandsPatterns {
+      throw ShellError.unexpandedPattern(key, in: command, taking: "one key; \(counting)")
+    }
     guard (try? await etcd.pairs(of: [key.data]).isEmpty) == true else { return }
     let filter = pattern.hasWildcards ? KeyFilter(patterns: [pattern]) : KeyFilter()
     guard await hasKeys(under: pattern.hasWildcards ? pattern.head : key.data, filter) else { return }
     throw ShellError.badArguments(
       "a comparison is about one key, but \(key.shown) stands for several",
-      remedy: "name one key; to compare the missing key with exactly this name, quote the name", at: key)
+      remedy: "name one key; \(counting); to compare the missing key with exactly this name, quote the name", at: key)
   }
 
   /// The error for an argument that would select many keys at the prompt, or that looks as if it did.

@@ -6,9 +6,9 @@ import ShellLanguage
 /// Completes the comparisons of transactions.
 extension Completer {
   /// Completes `mod(/app/po` to `mod(/app/port)`.
-  func comparisons(_ typed: [UInt8]) async -> Matches {
+  func comparisons(_ typed: [UInt8], of targets: [String]) async -> Matches {
     guard let open = typed.firstIndex(of: UInt8(ascii: "(")) else {
-      return Matches(words: Comparison.targets.map { .init($0 + "(", isWhole: false) })
+      return Matches(words: targets.map { .init($0 + "(", isWhole: false) })
     }
     var matches = await keys(Array(typed[(open + 1)...]))
     for (index, key) in matches.words.enumerated() {

@@ -196,7 +196,7 @@ final class Completer: Sendable {
       }
     case .parameter(let parameter, let command, let words): return await find(parameter, command, words, line)
     case .keyword(let words): return Matches(words: words.map { .init($0) })
-    case .comparison: return await comparisons(line.typed)
+    case .comparison(let targets): return await comparisons(line.typed, of: targets)
     case .file: return FileLister.list(line.typed)
     }
   }

@@ -9,7 +9,7 @@ extension CommandTable {
     let keywordIndex = tokens.lastIndex { word in OneLineTransaction.keywords.contains(where: word.isKeyword) }
     let clause = keywordIndex.map { tokens[($0 + 1)...] } ?? tokens[...]
     if let keywordIndex, ["if", "and"].contains(where: tokens[keywordIndex].isKeyword) {
-      return expectation(inComparison: clause)
+      return expectation(inComparison: clause, of: Comparison.targets, followedBy: ["and", "then"])
     }
     // A request that has begun is completed like the command of the same name.
     if !clause.isEmpty { return expectation(for: role(of: typed, after: clause, Settings()), typed: typed) }
@@ -18,10 +18,16 @@ extension CommandTable {
     return .parameter(firstWord, of: self["txn"]!, words: tokens)
   }
 
+  func expectation(inAssertion words: ArraySlice<Word>) -> Expectation {
+    let clause = words.lastIndex { $0.isKeyword("and") }.map { words[($0 + 1)...] } ?? words
+    let targets = Comparison.targets + Comparison.Quantity.allCases.map(\.rawValue)
+    return expectation(inComparison: clause, of: targets, followedBy: ["and"])
+  }
+
   /// A comparison is typed as `value(k) = 1` or as `value(k)=1`.
-  private func expectation(inComparison words: ArraySlice<Word>) -> Expectation {
-    let afterComparison = Expectation.keyword(["and", "then"])
-    guard let last = words.last?.bytes else { return .comparison }
+  private func expectation(inComparison words: ArraySlice<Word>, of targets: [String], followedBy keywords: [String]) -> Expectation {
+    let afterComparison = Expectation.keyword(keywords)
+    guard let last = words.last?.bytes else { return .comparison(targets: targets) }
     let endsInOperator = !last.isEmpty && last.allSatisfy(Comparison.isSign)
     if endsInOperator { return .nothing }  // After `value(k) =`, the value follows.
     if words.count > 1 { return afterComparison }  // After `value(k) = 1`.

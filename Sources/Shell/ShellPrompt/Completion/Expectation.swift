@@ -15,7 +15,7 @@ enum Expectation: Sendable {
   /// One of these words, in a transaction on one line.
   case keyword([String])
   /// The first word of a comparison in a transaction, such as `mod(/app/port)`.
-  case comparison
+  case comparison(targets: [String])
   /// The file of a redirection.
   case file
   case nothing
@@ -65,6 +65,7 @@ extension CommandTable {
     if command.syntax == .requests, !isLeadingFlag {
       return expectation(inTransaction: parsed.words[...], typed: typed)
     }
+    if command.syntax == .comparisons, !isFlag { return expectation(inAssertion: parsed.words[...]) }
     guard isFlag else { return parameter(of: command, after: parsed.words) }
     if typed.starts(with: "--".utf8), let current = reader.lastFlag(in: Word(typed)), current.inlineValue != nil {
       return .flagValue(current.flag, prefix: "--\(current.flag.name)=")
