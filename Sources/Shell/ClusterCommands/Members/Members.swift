@@ -15,9 +15,9 @@ extension Command {
     "member list", aliases: ["members"], group: .members, summary: "Lists the members with their addresses",
     flags: [Consistency.flag],
     details: """
-      Prints each member's ID, status, name, peer URLs, client URLs, and whether it is a learner. On a terminal, etch
-      also contacts each member, and shows its current role or that it is not responding. In piped output and with
-      `-w table`, the status "started" only means that the member has joined the cluster, as in etcdctl.
+      Prints each member's ID, status, name, peer URLs, client URLs, and whether it is a learner. On a terminal and
+      after a | at the prompt, etch contacts each member, and shows its current role or that it is not responding.
+      Elsewhere, the status "started" only means that the member has joined the cluster, as in etcdctl.
 
       If the cluster has no leader, or if you pass `--consistency s`, the list comes from the first endpoint that
       responds and may be out of date.
@@ -29,8 +29,9 @@ extension Command {
     var response = try await isSerializable ? etcd.memberList(MemberListRequest()) : etcd.currentMembers()
     invocation.willList(names: response.members.map { memberText($0.id) })
     // A person sees the URLs at which an embedded node really listens. Scripts get the recorded URLs, as from etcd.
-    if invocation.personReadsResults { response.members = invocation.withActualAddresses(response.members) }
-    if invocation.personReadsResults, invocation.format == .simple, !invocation.isHex {
+    let isForPerson = invocation.personReadsResults || invocation.showsTypedTables
+    if isForPerson { response.members = invocation.withActualAddresses(response.members) }
+    if isForPerson, invocation.format == .simple, !invocation.isHex {
       let session = invocation.session
       // An endpoint that no member advertises may be a forwarded port, unless etch connects from a member's machine.
       let isOnMemberMachine =

@@ -17,7 +17,7 @@ extension Command {
       When you pipe or redirect a single key inside etch, as in `get /app | jq .port` or `get /app > app.json`, only
       the value is written, with no newline added. With -w yaml, a Kubernetes object is printed as kubectl prints it.
 
-      At the prompt, a Kubernetes object that you pipe to jq is converted to JSON, and to YAML for text tools.
+      A Kubernetes object that you pipe to jq is converted to JSON. At the prompt, text tools get it as YAML.
 
       If the key does not exist, get fails with error 100 and exit status 4. It does not fail with --missing-ok, for a
       range, or with -w fields, json, protobuf, ndjson or table.

@@ -16,8 +16,8 @@ extension Command {
     details: """
       Lists the changes since the last compaction, oldest first. Each change has a label, such as /app/port@3, that
       you can pass to `diff` and `revert`. At a terminal, only the changed parts of each value are shown, and the
-      prompt adds the time of the change if it is known. If you pipe it to grep or a pager there, each change is one
-      line.
+      prompt adds the time of the change if it is known. A pipe there gets each line of each whole value, after its
+      label.
 
       To see compacted changes, and which user made each change, start etch with --replay. See `help replay`.
 
@@ -118,7 +118,7 @@ private struct HistoryPrinter {
           return invocation.show(change, after: head, before: tail)
         }
         invocation.console.writeRaw(head + tail + "\n")
-      } else if invocation.feedsPagerOrSearch {
+      } else if invocation.typedPipeProgram != nil {
         invocation.willPrint([entry.kv])
         let version = "\(Quoting.pastable(entry.kv.key))@\(entry.revision)"
         let lines = entry.type == .put ? invocation.searchableLines(of: entry.kv.value) : []

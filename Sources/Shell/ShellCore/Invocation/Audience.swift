@@ -65,7 +65,7 @@ extension Invocation {
 
   /// The program after a `|` that was typed at the prompt, if the format is simple. Nil for a pipe in an alias, and if
   /// `let` or `put` stores the result, because those may pick a field by its position.
-  var typedPipeProgram: String? {
+  package var typedPipeProgram: String? {
     guard let program = console.typedProgram, isTypedAtPrompt, audience.isPipe, format == .simple, !isHex else {
       return nil
     }

@@ -17,7 +17,7 @@ extension Invocation {
     if writer.dependsOnRelease(output) { writer.release = await serverRelease }
     willPrint(output.keyValues)  // Tracks secrets in redirected output.
     console.result?.take(output, in: format)  // Lets `let` capture an ID or revision from the response.
-    guard typedPipeline != nil else { return try write(output, part: part, by: writer) }
+    guard pipeline != nil else { return try write(output, part: part, by: writer) }
     try write(adaptedToPipe(output), part: part, by: writer)
   }
 

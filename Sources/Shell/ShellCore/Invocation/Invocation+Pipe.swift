@@ -4,21 +4,22 @@ import ShellLanguage
 import ShellOutput
 import StoredValues
 
-// Adapts output to the first program of a pipeline typed at the prompt. Text tools get Kubernetes objects as YAML. JSON
-// tools get them as JSON, and get no key lines. Other programs may copy a value, so they get the stored bytes.
+// Adapts output to the first program of a pipeline. JSON tools get Kubernetes objects as JSON, and get no key lines. At
+// the prompt, text tools get such objects as YAML. Other programs may copy a value, so they get the stored bytes.
 extension Invocation {
   private enum PipeReader { case json, text }
 
-  private static let jsonTools: Set = ["jq", "gojq", "jaq", "yq"]
   private static let pagers: Set = ["less", "more", "bat"]
-  private static let searchTools: Set = ["grep", "egrep", "rg"]
-  private static let textTools = pagers.union(searchTools).union(["head", "tail", "sed", "awk", "cut", "sort", "uniq"])
+  private static let textTools = pagers.union(SystemLine.jsonTools).union([
+    "grep", "egrep", "rg", "head", "tail", "sed", "awk", "cut", "sort", "uniq",
+  ])
 
   private var pipeReader: PipeReader? {
-    guard let words = typedPipeline?.firstWords, !isHex, let program = words.first else { return nil }
-    // Two flags change what a tool expects: `head -c` needs the stored bytes, and `jq -R` needs text.
+    guard let pipeline, !isHex else { return nil }
+    if pipeline.readsJSON { return .json }
+    guard let words = typedPipeline?.firstWords, let program = words.first else { return nil }
+    // `head -c` needs the stored bytes.
     if ["head", "tail"].contains(program), words.contains(where: { $0.hasPrefix("-c") }) { return nil }
-    if Self.jsonTools.contains(program) { return words.contains { $0.hasPrefix("-R") } ? .text : .json }
     return Self.textTools.contains(program) ? .text : nil
   }
 
@@ -33,14 +34,6 @@ extension Invocation {
   package var feedsTextTool: Bool { pipeReader == .text && format == .simple }
 
   var feedsPager: Bool { typedPipeProgram.map(Self.pagers.contains) ?? false }
-
-  /// True if a typed pipe begins with a pager or a search, whose results a person usually reads.
-  /// That excludes `| grep … | jq` and `| grep ^port`, which need the values by themselves.
-  package var feedsPagerOrSearch: Bool {
-    guard typedPipeProgram.map(Self.searchTools.contains) == true, let line = typedPipeline else { return feedsPager }
-    let commands = ExternalProgram(line: line, readsOutput: true).commands
-    return !commands.contains { Self.jsonTools.contains($0.name) || $0.words.contains { $0.text.contains("^") } }
-  }
 
   /// The lines of a text as they are stored, because a search would miss escaped quotes. Other values take one line.
   package func searchableLines(of value: Data) -> [String] {
@@ -67,7 +60,7 @@ extension Invocation {
   /// True if the jq filter after `-w json` names a field of a Kubernetes object, rather than of etcd's response.
   package func pipeSelectsFields(of kvs: [KeyValue], isOneKey: Bool) -> Bool {
     guard format == .json, pipeReader == .json, session.settings.decodesValues,
-      let pipeline = typedPipeline?.outline.tokens.map(\.text).joined(separator: " "),
+      let pipeline = pipeline?.outline.tokens.map(\.text).joined(separator: " "),
       !pipeline.contains("kvs")  // A filter that mentions `kvs` was written for etcd's response.
     else { return false }
     // A Kubernetes Event also has a `count` field. When a range is read, assume that the response's field is meant.
@@ -94,6 +87,19 @@ extension Invocation {
       }
       return .watch(response, prefix: linePrefix)
     default: return output
+    }
+  }
+}
+
+extension SystemLine {
+  fileprivate static let jsonTools: Set = ["jq", "gojq", "jaq", "yq"]
+
+  /// True if the first program parses its input as JSON, which `jq -R` doesn't.
+  var readsJSON: Bool {
+    guard let command = outline.commands.first(where: { !$0.isSubstituted }), Self.jsonTools.contains(command.name)
+    else { return false }
+    return !command.call.map(\.text).contains { word in
+      word == "--raw-input" || (word.hasPrefix("-") && !word.hasPrefix("--") && word.contains("R"))
     }
   }
 }

@@ -100,13 +100,14 @@ package struct Invocation: Arguments, Sendable {
     }
   }
 
-  /// The text after `|`, if the line was typed at the prompt or ends in `put`, and was not written for etcdctl.
-  package var typedPipeline: SystemLine? {
-    guard let output = redirection?.output, output.sign.sign == .pipe, audience.isPipe,
-      session.isTypedAtPrompt || context.feedsPut
-    else { return nil }
+  /// The text after `|`, unless the line was written for etcdctl.
+  var pipeline: SystemLine? {
+    guard let output = redirection?.output, output.sign.sign == .pipe, audience.isPipe else { return nil }
     return output.line
   }
+
+  /// The ``pipeline``, if the line was typed at the prompt or ends in `put`.
+  package var typedPipeline: SystemLine? { pipeline.flatMap { session.isTypedAtPrompt || context.feedsPut ? $0 : nil } }
 
   package func replacingArgument(at index: Int, with name: Data) -> Invocation {
     var invocation = self

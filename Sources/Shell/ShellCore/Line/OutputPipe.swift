@@ -1,5 +1,6 @@
 import ShellFlags
 import ShellLanguage
+import ShellOutput
 import ShellTerminal
 import Synchronization
 
@@ -12,6 +13,8 @@ struct OutputPipe: Sendable {
   private let effects: Effects
   private let context: LineContext
   private let line: SystemLine
+  /// True if the command prints etch's own text, and not stored values or JSON.
+  private let printsText: Bool
   private let sign: Word
   private let session: Session
   private let output: Console?
@@ -23,6 +26,8 @@ struct OutputPipe: Sendable {
   ) {
     effects = command.allEffects
     context = command.context
+    let format = command.flags.given(GlobalFlags.format) ?? (output?.isPlain == true ? .simple : session.format)
+    printsText = format == .simple && command.command.needsNode && command.command.name != "get"
     self.line = line
     self.sign = sign
     self.session = session
@@ -143,6 +148,12 @@ struct OutputPipe: Sendable {
   private func checkStatus(of program: any OutputReceiver) async throws {
     let status = await program.status
     guard status != ExitStatus.success else { return }
+    // For input that isn't JSON, jq exits with 2, 4 or 5, depending on its version.
+    if printsText, !context.isForEtcdctl, [2, 4, 5].contains(status), line.readsJSON {
+      throw ShellError(
+        "exit status \(status)", cause: "the command's output is text, and not JSON",
+        remedy: "add `-w ndjson` before the |", status: status, at: sign)
+    }
     // At the prompt, add no message: the program has printed its own, or its status only means "not found". A `put`
     // that stores the pipeline has a message of its own.
     if session.mode == .prompt || context.feedsPut, program.unreportedFailure == nil {

@@ -58,9 +58,11 @@ package struct FittedTable {
     remedy = records.layout.remedy
     limit = style?.width ?? .max
     for (position, name) in records.names.enumerated() {
-      let cells = rows.map { $0[position].text(on: style).escapingControls }
+      // A line break in a cell, as in a member's name, could pass for another row or for a message.
+      var cells = rows.map { $0[position].text(on: style).escapingControls.replacing("\n", with: "\\n") }
       let isBlank = !cells.isEmpty && cells.allSatisfy(\.isEmpty)
       if isBlank, !records.layout.keepsEmptyColumns { continue }
+      if style == nil { cells = cells.map { $0.isEmpty ? "-" : $0 } }  // Otherwise awk would read the next column.
       columns.append(
         Column(position: position, heading: name.uppercased(), rule: records.rule(at: position), cells: cells))
     }
