@@ -14,6 +14,7 @@ package enum HelpTopics {
     ("delete remove drop erase", ["del"]),
     ("backup dump save archive", ["snapshot save", "export"]),
     ("restore recover rollback", ["revert", "undo", "snapshot restore", "import"]),
+    ("deleted", ["revert", "log", "undo"]),
     ("undelete lost mistake oops", ["undo", "log", "revert"]),
     ("history past version versions previous change changed yesterday audit", ["log", "diff", "at", "browse"]),
     ("time date clock ago", ["at", "log"]),

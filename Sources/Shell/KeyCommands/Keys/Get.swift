@@ -1,5 +1,6 @@
 import EtcdAPI
 import Keyspace
+import Platform
 import ShellCore
 import ShellLanguage
 
@@ -59,8 +60,30 @@ extension Invocation {
     // A script's `etcdctl …` line succeeds, as etcdctl does.
     let failsOnMissingKey = conventions.failsOnMissingKey && (isTypedAtPrompt || !context.isForEtcdctl)
     if request.rangeEnd.isEmpty, printsNothing, failsOnMissingKey {
-      throw await missingKey(words[0].data, at: revision)
+      throw await explainingMiss(await missingKey(words[0].data, at: revision), at: revision)
     }
+  }
+
+  /// Tells a person at the prompt if the key was deleted recently, or if a local file has its name.
+  private func explainingMiss(_ miss: ShellError, at revision: Int64) async -> ShellError {
+    guard isTypedAtPrompt, viewpoint.revision == 0 else { return miss }
+    var error = miss
+    let key = words[0].data
+    let path = String(decoding: key.trimmingPrefix(viewpoint.directory), as: UTF8.self)
+    if typedPipeline != nil, access(path, R_OK) == 0, access(path + "/", F_OK) != 0 {  // A pasted `cat FILE | …`.
+      error.remedy = "to store the local file of this name, use `put KEY < FILE`; to read it, use `!cat FILE`"
+      error.commands = []
+      return error
+    }
+    guard personReadsResults else { return miss }
+    let deletion = await CommandTimeout.$current.withValue(.milliseconds(250)) {
+      await RecentPast(of: etcd, before: revision).deletion(of: key)
+    }
+    guard let deletion else { return miss }
+    error.cause = "the key was deleted in revision \(deletion)"
+    error.remedy = nil
+    error.commands = [suggestion("revert", keys: [key])]
+    return error
   }
 
   /// Says what was searched, since an empty result prints nothing.

@@ -22,6 +22,8 @@ extension Command {
       an older value. In an interactive session, etch shows the change, and asks for confirmation before it replaces a
       value that another client wrote.
 
+      To find a deleted key, press Tab after `revert`, or use `log --prefix DIRECTORY | grep DELETE`.
+
       The old values are written as a new revision, so the history is preserved. Each transaction contains up to 128
       changes, and concurrent changes by other clients are never overwritten. A key is reattached to its old lease if
       that lease still exists.

@@ -1,5 +1,6 @@
 import Essentials
 import EtcdAPI
+import KeyCommands
 import Keyspace
 import ShellCore
 import ShellOutput
@@ -11,7 +12,7 @@ extension Completer {
   /// The names that an argument accepts.
   enum NameKind: Sendable {
     case keys, directories, locks
-    /// Current keys, and those that the latest write deleted.
+    /// Current keys, and those that were deleted recently.
     case pastKeys
   }
 
@@ -87,11 +88,14 @@ extension Completer {
       : try await KeyLister.list(prefix, on: etcd, at: viewpoint.revision, hasQuorum: hasQuorum, show).hasMore
     query.update { $0.hasMore = hasMore }
     guard kind == .pastKeys, !hasMore else { return }
-    // Add the keys from before the session's latest write, or else from before the newest observed revision.
-    let revisionBeforeWrite = session.lastWrite?.revisionBefore ?? session.revisionTimes.newest.map { $0 - 1 }
-    guard let revisionBeforeWrite, revisionBeforeWrite > 0 else { return }
-    // Errors are ignored, because that revision may be compacted.
-    _ = try? await KeyLister.list(prefix, on: etcd, at: revisionBeforeWrite, hasQuorum: hasQuorum, show)
+    if let revisionBeforeWrite = session.lastWrite?.revisionBefore, revisionBeforeWrite > 0 {
+      // Errors are ignored, because that revision may be compacted.
+      _ = try? await KeyLister.list(prefix, on: etcd, at: revisionBeforeWrite, hasQuorum: hasQuorum, show)
+    }
+    guard hasQuorum, let now = try? await etcd.currentRevision() else { return }
+    await RecentPast(of: etcd, before: now).keys(in: KeyRange(prefix: Data(prefix))) { key in
+      if seen.count < KeyLister.limit { show(Array(DirectoryPath.entry(of: key, below: Data(prefix)).name)) }
+    }
   }
 
   private func inexactKeys(_ typed: [UInt8], directoriesOnly: Bool) async throws(EtcdError) -> Matches {
