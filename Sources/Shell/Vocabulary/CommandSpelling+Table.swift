@@ -271,7 +271,6 @@ extension CommandSpelling {
     Self("load", "import"),
     Self("rollback <key> <n>", "revert <key> <n>"),
     Self("rollback|undelete", "undo"),
-    Self("multi|begin", "txn -i"),
   ]
 
   private static let withoutEquivalent: [Self] = [
@@ -296,7 +295,10 @@ extension CommandSpelling {
     Self("client|clients", advice: "etcd does not list its clients; use `top` to see the load on each member"),
     Self("select", advice: "read keys with `get --prefix PREFIX`, or search their values with `grep PATTERN`"),
     Self("insert", advice: "write a key with `put KEY VALUE`"),
-    Self("commit|exec|push", advice: "each write is committed immediately; use `txn` to combine several writes"),
+    Self(
+      "begin|multi|commit|exec|push",
+      advice: "each write is committed immediately; to commit several together, run the script with --atomic, "
+        + "or use `txn put KEY VALUE; put KEY VALUE`"),
     Self("restore|reset|checkout", advice: "use `undo`, `revert KEY REVISION` or `snapshot restore FILE`"),
     Self("redo", advice: "press Up to repeat the command, or use `revert KEY` to restore the value before the undo"),
     Self("undo list", advice: "use `undo --dry-run` to preview the next undo, or `history`"),

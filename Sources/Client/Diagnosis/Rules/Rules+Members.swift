@@ -1,4 +1,5 @@
 import EtcdAPI
+import GoText
 
 // Rules about members that don't respond, or can't be checked.
 extension Rules {
@@ -184,7 +185,7 @@ extension Rules {
       remedy = name == nil ? "start the new member with `lab start NAME`" : "start the new member"
       if let name { commands = ["lab start \(operands: [name.utf8])"] }
     } else if probe.isLearner {
-      let urls = probe.peerURLs.joined(separator: ",")
+      let urls = shellQuoted(probe.peerURLs.joined(separator: ",").utf8)
       remedy = """
         resume with `member add NAME \(urls) --wait`, then start the new member with the printed settings and an empty \
         data directory; etch promotes the member once it has caught up

@@ -19,7 +19,7 @@ extension Command {
     let etcd = invocation.etcd
     var results = await askAll(try await invocation.endpoints()) { await etcd.health(of: $0) }
     for index in results.indices { results[index] = try await invocation.recheckingWithOwnLogin(results[index]) }
-    if invocation.format == .simple {
+    if invocation.format == .simple, !invocation.personReadsResults {  // A person's table has the errors.
       for health in results {
         guard let error = health.error else { continue }
         invocation.console.writeErrorLine("\(health.endpoint) is unhealthy: failed to commit proposal: \(error)")

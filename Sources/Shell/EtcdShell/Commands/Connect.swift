@@ -31,7 +31,7 @@ extension Command {
     examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], effects: .connects, place: .session,
     options: ConnectOptions.self
   ) { options, invocation in
-    let endpoints = options.endpoints
+    var endpoints = options.endpoints
     if let word = invocation.words.first, endpoints.isEmpty {
       throw ShellError.badArguments("\"\(word.shown)\" does not contain an endpoint", at: word)
     }
@@ -41,6 +41,7 @@ extension Command {
     {
       return try invocation.connect(toNodes: endpoints, of: lab)
     }
+    if invocation.isTypedAtPrompt, !options.hasHostFlag { endpoints = await invocation.resolvingMemberNames(endpoints) }
     try await invocation.confirmSwitching()
     var connection = invocation.session.connection
     connection.context = nil
@@ -75,6 +76,13 @@ private struct ConnectOptions: CommandOptions {
 }
 
 extension Invocation {
+  /// Replaces the names of the remote cluster's members by their client URLs.
+  fileprivate func resolvingMemberNames(_ endpoints: [String]) async -> [String] {
+    guard !session.node.isEmbedded, endpoints.contains(where: { !$0.contains(":") }) else { return endpoints }
+    let list = await CommandTimeout.$current.withValue(.seconds(1)) { try? await etcd.memberList(MemberListRequest()) }
+    return endpoints.map { name in list?.members.first { $0.name == name }?.clientUrls.first ?? name }
+  }
+
   fileprivate func connect(toNodes names: [String], of lab: any Lab) throws(ShellError) {
     if let flag = GlobalFlags.identity.first(where: { isGiven($0) }) {
       throw .badArguments("--\(flag.name) does not apply to the nodes of an embedded cluster", at: word(of: flag))

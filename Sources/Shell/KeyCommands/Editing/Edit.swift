@@ -44,6 +44,7 @@ private struct Editing {
   private var value: EditedValue
   private var file: EditedFile
   private var isMerged = false  // True after a merge with another client's change, which may leave conflict markers.
+  private var mergedText: Data?  // The result of that merge, until the editor has shown it.
 
   private var unsavedNote: String { "nothing was written; your text is in \(file.path)" }
 
@@ -81,6 +82,10 @@ private struct Editing {
       file.remove()
       invocation.console.writeErrorLine("nothing was changed")
       return true
+    }
+    // The merged text is already in the file, so quitting without saving looks the same as saving it.
+    if mergedText.take() == text {
+      try await invocation.confirm(Question("write the merged value?"), otherwise: unsavedNote)
     }
     return try await write(new, from: text)
   }
@@ -167,6 +172,7 @@ private struct Editing {
       value = theirs
       file = merged
       isMerged = true
+      mergedText = try merged.read()
     } catch {
       throw invocation.failure(error, leaving: unsavedNote)
     }

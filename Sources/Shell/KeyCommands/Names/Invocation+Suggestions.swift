@@ -1,10 +1,14 @@
 import Essentials
 import EtcdAPI
+import GoText
 import Keyspace
 import ShellCore
 import ShellOutput
 
 extension Invocation {
+  /// Quotes a key for the shell in which the user has typed the command.
+  func quotedForPasting(_ key: Data) -> String { session.mode == .oneShot ? shellQuoted(key) : quoted(key) }
+
   /// Builds a suggested command with `keys` as its last arguments. To amend the current command, use `correctedLines`.
   ///
   /// - Parameter areKeys: true if each name means a single key and not a directory, even if it ends with a slash.

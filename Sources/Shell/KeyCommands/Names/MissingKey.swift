@@ -66,7 +66,7 @@ extension Invocation {
       error.remedy = hint.advice.remedy
       error.commands = hint.commands
     } else if !isDirectory, let other = await similarlySpelledKey(for: key) {
-      error.plainMessage? += "; did you mean \(quoted(other))?"
+      error.plainMessage? += "; did you mean \(quotedForPasting(other))?"
     } else if isTypedAtPrompt, String(decoding: key, as: UTF8.self).contains(/\{[^{}]*,[^{}]*\}/) {  // {a,b}
       error.remedy = "etch does not expand braces, so write out each name"
     }
@@ -169,7 +169,7 @@ extension Invocation {
     // Each name has two counts: as a key, and as a directory.
     for (index, name) in names.enumerated() {
       if counts[2 * index] > 0 {
-        return KeyHint(text: "did you mean \(quoted(name))?", matchableText: "there is \(Quoting.quoted(name))")
+        return KeyHint(text: "did you mean \(quotedForPasting(name))?", matchableText: "there is \(Quoting.quoted(name))")
       }
       let count = counts[2 * index + 1]
       if count > 0 { return await hint(atDirectory: name, withKeyCount: count) }

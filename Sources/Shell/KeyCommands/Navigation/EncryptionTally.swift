@@ -31,9 +31,12 @@ struct EncryptionTally {
     for (description, count) in counts.sorted(by: { $0.key < $1.key }) {
       invocation.console.writeErrorLine("\(description): \(count)")
     }
-    guard plainSecretCount > 0 else { return }
-    invocation.console.writeErrorLine(
-      "Secrets that are not encrypted: \(plainSecretCount); to list them:")
+    let fact = "Secrets that are not encrypted: \(plainSecretCount)"
+    // The prompt repeats this only if the number has changed, as it does while the Secrets are being encrypted.
+    guard plainSecretCount > 0, !invocation.personTypesAndReads || invocation.session.recordLesson(about: fact) else {
+      return
+    }
+    invocation.console.writeErrorLine("\(fact); to list them:")
     let command = invocation.suggestion("grep -l '^kind: Secret$'", keys: [secretsDirectory])
     invocation.console.writeErrorLine("  " + invocation.session.formatted(command))
   }

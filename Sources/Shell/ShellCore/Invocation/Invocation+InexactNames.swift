@@ -5,7 +5,7 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 
-// At the prompt, an unquoted name that doesn't exist may be corrected. The user is always told about the correction.
+// At the prompt, an unquoted name that doesn't exist may be corrected. The user is told about the correction.
 //
 //     typed                        a read         a write
 //     app/x, if only /app/ exists  reads /app/x   fails, and suggests /app/x
@@ -105,7 +105,9 @@ extension Invocation {
       inform("\(name) is a directory; to pass on its values, add -r --print-value-only")
       return nil
     }
-    inform("\(name) is not a key; using the directory \(Quoting.name(DirectoryPath.prefix(of: word.data)))")
+    if session.recordLesson(about: "a directory without its slash") {
+      inform("\(name) is not a key; using the directory \(Quoting.name(DirectoryPath.prefix(of: word.data)))")
+    }
     return reading(word, with: Scope.directory)
   }
 

@@ -93,7 +93,7 @@ package final class Session: Sendable {
     var previousDirectory: [UInt8] = []
     var isDirectoryInDoubt = false
     var declaredDirectories: Set<Data> = []
-    var taughtCommands: Set<String> = []
+    var taughtTopics: Set<String> = []
     /// The clusters of the read-only contexts that this session has left, by their names.
     var guardedClusters: [String: ClusterIdentity] = [:]
     var variables = Variables()
@@ -215,9 +215,9 @@ package final class Session: Sendable {
     set { state.withLock { $0.declaredDirectories = newValue } }
   }
 
-  /// Records that a hint teaches a command. Returns false if an earlier hint has done so.
-  func recordLesson(about commandName: String) -> Bool {
-    state.withLock { $0.taughtCommands.insert(commandName).inserted }
+  /// Records that a message teaches something, such as a command. Returns false if an earlier message has done so.
+  package func recordLesson(about topic: String) -> Bool {
+    state.withLock { $0.taughtTopics.insert(topic).inserted }
   }
 
   package var variables: Variables { state.withLock { $0.variables } }
@@ -264,7 +264,7 @@ package final class Session: Sendable {
     set { state.withLock { $0.isFreeingSpace = newValue } }
   }
 
-  /// True while `member restart` runs its steps, so that the prompt doesn't announce them as outages.
+  /// True while `member restart` or `member replace` stops members, so that the prompt doesn't announce outages.
   package var isRestartingMembers: Bool {
     get { state.withLock { $0.isRestartingMembers } }
     set { state.withLock { $0.isRestartingMembers = newValue } }

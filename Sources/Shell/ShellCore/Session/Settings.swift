@@ -29,7 +29,7 @@ package enum WarningsAsErrors: String, CaseIterable, Sendable {
 package struct Settings: Sendable {
   package var format = OutputFormat.simple
   package var isHex = false
-  var showsTiming = false
+  package internal(set) var showsTiming = false
   package var isReadOnly = false
   /// True if the user, rather than a context, turned on read-only mode, so that it survives switching clusters.
   package var staysReadOnly = false

@@ -88,7 +88,9 @@ struct PromptInterpreter: Sendable {
       }
       throw Correction([command.statement], because: command.reasons)
     }
-    if command.isChanged { showTranslation(command.statement) }
+    if command.isChanged, command.makesChanges || session.recordLesson(about: command.changedWords) {
+      showTranslation(command.statement)
+    }
     try await restoreTunnel(for: command)
     do {
       try await execute(command.statement, of: command)

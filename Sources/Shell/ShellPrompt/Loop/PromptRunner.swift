@@ -82,7 +82,9 @@ package struct PromptRunner {
     await greet(session)
     let style = TerminalStyle(color: plainConsole.isColored)
     session.observeLab { [weak session] event in
-      if let notice = event.kind.notice {
+      var notice = event.kind.notice
+      if case .removed = event.kind, session?.isRestartingMembers == true { notice = nil }
+      if let notice {
         sink.announce(style.paint(notice, TerminalStyle.dim), about: event.kind.subject) { [weak session] in
           session?.node.lab.map { event.kind.isStillTrue(given: $0.quorum) } ?? false
         }

@@ -33,6 +33,11 @@ struct Translation {
   var layers: [CommandTable.Parsed] { (try? line.command.get().layers) ?? [] }
   var needsApproval: Bool { isChanged && !isCertain && makesChanges }
 
+  /// The words that the translation has removed or added. They are the same for `cat /a` and `cat /b`.
+  var changedWords: String {
+    Set(original.words.map(\.text)).symmetricDifference(statement.words.map(\.text)).sorted().joined(separator: " ")
+  }
+
   /// True if the command sets `--yes`. If it doesn't parse, perhaps only until a variable is set, its words decide.
   var skipsConfirmation: Bool {
     guard layers.isEmpty else { return layers.contains { $0.flags[Confirmation.yes] } }

@@ -120,7 +120,8 @@ struct Translator: Sendable {
       for spelling in CommandSpelling.all {
         guard let match = spelling.match(command) else { continue }
         switch spelling.meaning {
-        case .command(let template, let pipe):
+        case .command(var template, let pipe):
+          if template == ":set timing on", settings.showsTiming { template = ":set timing off" }  // psql toggles it.
           let reason = "etch uses `\(spelling.usage ?? template)` instead of `\(match.form)`"
           add(Rewrite(words: match.words(for: template), pipe: pipe.map(match.text), reason: reason))
         case .advice(let advice): add(meaning: .advice(advice))

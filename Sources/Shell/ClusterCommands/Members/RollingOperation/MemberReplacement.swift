@@ -246,6 +246,8 @@ struct MemberReplacement {
   }
 
   private func remove(_ old: Member, on operation: RollingOperation, interruptedBy interruption: Latch) async throws {
+    invocation.session.isRestartingMembers = operation.lab != nil
+    defer { invocation.session.isRestartingMembers = false }
     try await changeMembership(on: operation, avoiding: old.id, interruptedBy: interruption) { cluster in
       !cluster.members.contains { $0.id == old.id }
     } by: { endpoint in
