@@ -40,7 +40,11 @@ extension Word {
       bareSymbols = bareSymbols.map { Array($0.dropLast(cutCount)) }
     }
     let shift = isEndRemoved ? 0 : new.count - bytes.count
-    valueParts = valueParts.map { ($0.lowerBound + shift..<$0.upperBound + shift).clamped(to: new.indices) }
+    func moved(_ range: Range<Int>) -> Range<Int> {
+      (range.lowerBound + shift..<range.upperBound + shift).clamped(to: new.indices)
+    }
+    valueParts = valueParts.map(moved)
+    if !itemParts.isEmpty { itemParts = itemParts.map { ItemPart(range: moved($0.range), kind: $0.kind) } }
     bytes = new
   }
 

@@ -42,7 +42,7 @@ package enum HelpTopics {
     ("subscribe follow tail event stream notify", ["watch", "browse", "await"]),
     ("clients connections requests trace listen", ["monitor"]),
     ("refresh interval again", ["every", "repeat"]),
-    ("loop for foreach while xargs iterate", ["each", "repeat", "every"]),
+    ("loop foreach xargs iterate", ["each", "repeat", "every"]),
     ("leases", ["lease list"]),
     ("transaction atomic cas compare condition", ["txn", "put"]),
     ("expect verify ensure", ["assert"]),

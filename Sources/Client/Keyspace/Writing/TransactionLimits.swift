@@ -28,6 +28,7 @@ extension ChangeWriter {
   /// True if a server with the default limits takes the changes, each with its condition, in one transaction.
   package static func fitsOneTransaction(_ changes: [KeyChange]) -> Bool {
     let limits = TransactionLimits()
-    return changes.count <= limits.operations && changes.reduce(0) { $0 + ChangeSet.Step.guarded($1).size } <= limits.bytes
+    return changes.count <= limits.operations
+      && changes.reduce(0) { $0 + ChangeSet.Step.guarded($1).size } <= limits.bytes
   }
 }

@@ -239,6 +239,8 @@ private struct LabControl {
       if name == "all" || Int(name) != nil {
         failure.remedy = "specify the nodes by name: \(names.joined(separator: ", "))"
         failure.commands = []
+      } else if try namesToStart().contains(name) {
+        failure = ShellError("\(name) has not been started", run: ["lab start \(name)"], at: word)
       } else if NearMiss.best(for: name, among: try namesToStart()) != nil {
         let choices = try namesToStart().joined(separator: " or ")
         failure.remedy = "did you mean \(choices)? For a new node, use `member add` first"

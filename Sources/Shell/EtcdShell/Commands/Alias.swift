@@ -4,7 +4,8 @@ import ShellLanguage
 extension Command {
   /// The commands that an alias may override, so that aliases defined before these commands existed keep working.
   private static let replaceable = [
-    "assert", "browse", "clear", "compact", "completion", "completions", "downgrade", "every", "hashkv", "health",
+    "assert", "browse", "clear", "compact", "completion", "completions", "downgrade", "each", "every", "hashkv",
+    "health",
     "keys", "let", "members", "migrate", "monitor", "options", "undo",
   ]
 

@@ -42,8 +42,12 @@ struct LoopPreview {
       let command = layer.command
       // `exit` would drop the writes, `log` needs the real history, and an alias may stand for anything.
       let isExcluded = [Command.source, .each, .exit, .log, .alias].contains { $0 === command }
+      // A pause or a wait expects the earlier writes to have reached the cluster.
+      let waits =
+        command === Command.sleep || command === Command.repeat
+        || command.flags.contains { $0.name == "within" && layer.flags.isGiven($0) }
       let effects = isStored ? layer.effects.subtracting(.runsPrograms) : layer.effects
-      guard !isExcluded, Self.groups.contains(command.group), effects.isSubset(of: Self.effects),
+      guard !isExcluded, !waits, Self.groups.contains(command.group), effects.isSubset(of: Self.effects),
         isStored || layer.externalPrograms.isEmpty, !layer.allEffects.contains(.writesFiles)
       else { return false }
       if command.syntax == .assignment || layer.storesPipeline { isStored = true }

@@ -106,7 +106,9 @@ struct ScriptCheck {
   }
 
   /// Runs a command against the stub if that is possible, and otherwise validates only its flags and arguments.
-  private func simulate(_ outer: CommandTable.Parsed, _ statement: Statement, usesPlaceholders: Bool, feedsLoop: Bool = false) async throws {
+  private func simulate(
+    _ outer: CommandTable.Parsed, _ statement: Statement, usesPlaceholders: Bool, feedsLoop: Bool = false
+  ) async throws {
     let layers = outer.layers
     if let each = layers.first(where: { $0.loop != nil }), let source = each.inner, let loop = each.loop {
       try await simulate(source, statement, usesPlaceholders: usesPlaceholders, feedsLoop: true)

@@ -55,7 +55,7 @@ struct Plan: Sendable {
     return needsConfirmation && invocation.asksForConfirmation ? .confirmed : .direct
   }
 
-  var isDryRun: Bool { invocation[DryRun.flag] }
+  var isDryRun: Bool { invocation.flags[DryRun.flag] }
 
   /// True if the user sees the changes first. The change set must then include each key's old state, and be repeatable.
   var isPreviewed: Bool { mode != .direct }

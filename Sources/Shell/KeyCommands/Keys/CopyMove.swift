@@ -162,7 +162,10 @@ private struct Transfer {
   /// Refuses `.` and `..` segments that would become part of the key, unless --if-rev is given. Such segments refer to
   /// directories only at the start of a name, and only after `cd`.
   private func refuseDotSegments() throws(ShellError) {
-    let segments = destinationWord.bytes.split(separator: DirectoryPath.separator)
+    let listed = destinationWord.itemParts.filter { $0.kind != .text }  // The dots of a listed name are already in it.
+    let segments = destinationWord.bytes.split(separator: DirectoryPath.separator).filter { segment in
+      !listed.contains { $0.range.overlaps(segment.indices) }
+    }
     guard segments.contains(where: { $0.elementsEqual(".".utf8) || $0.elementsEqual("..".utf8) }),
       !invocation.isGiven(Command.ifRevision)
     else { return }

@@ -169,7 +169,8 @@ extension Invocation {
     // Each name has two counts: as a key, and as a directory.
     for (index, name) in names.enumerated() {
       if counts[2 * index] > 0 {
-        return KeyHint(text: "did you mean \(quotedForPasting(name))?", matchableText: "there is \(Quoting.quoted(name))")
+        return KeyHint(
+          text: "did you mean \(quotedForPasting(name))?", matchableText: "there is \(Quoting.quoted(name))")
       }
       let count = counts[2 * index + 1]
       if count > 0 { return await hint(atDirectory: name, withKeyCount: count) }

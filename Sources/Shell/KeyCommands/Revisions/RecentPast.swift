@@ -40,7 +40,7 @@ package struct RecentPast: Sendable {
 
   /// Passes on the keys that a range has had, several times each. Stops at a compaction, and if the range is large.
   package func keys(in range: KeyRange, _ take: (Data) -> Void) async {
-    for batch in [Array(revisions.prefix(1))] + revisions.dropFirst().chunks(of: 8).map(Array.init) {
+    for batch in [Array(revisions.prefix(1))] + Array(revisions.dropFirst()).chunks(of: 8) {
       let responses = await askAll(batch) { revision in
         try? await etcd.range(
           RangeRequest(range, at: revision) {

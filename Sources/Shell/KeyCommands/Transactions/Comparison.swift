@@ -47,7 +47,8 @@ package struct Comparison {
   }
 
   private func check(_ words: ArraySlice<Word>, for invocation: Invocation) async throws {
-    if compare.target == .value, quantity != .count {  // A key that is compared with a secret variable is treated as secret too.
+    if compare.target == .value, quantity != .count {
+      // A key that is compared with a secret variable is treated as secret too.
       let value = compare.value
       let variables = words.flatMap { VariableUses(in: $0).variables(in: value) }
       invocation.traceComparison(of: compare.key, with: value, from: variables)
@@ -104,11 +105,13 @@ package struct Comparison {
     key.rewrite(to: Array(word.bytes[..<end]))
     let endsInVariable = key.valueParts.contains { $0.contains(end - 1) }
     key.rewrite(to: Array(compare.key))
-    key.endsBare = !endsInVariable || word.itemParts.contains { $0.kind == .directory && $0.range.upperBound == end }
+    key.endsBare = !endsInVariable
     return key
   }
 
-  func holds(for found: KeyValue?) -> Bool { quantity == nil ? compare.holds(for: found) : holdsForNumbers(found) ?? false }
+  func holds(for found: KeyValue?) -> Bool {
+    quantity == nil ? compare.holds(for: found) : holdsForNumbers(found) ?? false
+  }
 
   /// True if both sides are numbers that sort differently as bytes, like 10 and 9.
   func misordersNumbers(in found: KeyValue?) -> Bool {

@@ -28,7 +28,7 @@ final class ItemList: Sendable {
   @TaskLocal static var current: ItemList?
 
   /// The memory for an item apart from its bytes, with the room that a growing array keeps in reserve.
-  private static let overhead = 3 * MemoryLayout<Item>.stride
+  private static let overhead = 256
 
   private let state = Mutex(State())
 
@@ -90,9 +90,13 @@ extension Invocation {
       listed[name.bytes] = name.kind
     }
     let byteOrderMark = "\u{FEFF}".utf8
-    for (index, var line) in output.bytes.lazy.split(separator: UInt8(ascii: "\n")).map(Array.init).enumerated() {
+    var rest = output.bytes[...]
+    while !rest.isEmpty {  // `split` would hold all lines before the list could refuse them.
+      let isFirst = rest.startIndex == 0
+      var line = Array(rest.prefix { $0 != UInt8(ascii: "\n") })
+      rest = rest.dropFirst(line.count + 1)
       if line.last == UInt8(ascii: "\r") { line.removeLast() }
-      if index == 0, line.starts(with: byteOrderMark), listed[line] == nil { line.removeFirst(byteOrderMark.count) }
+      if isFirst, line.starts(with: byteOrderMark), listed[line] == nil { line.removeFirst(byteOrderMark.count) }
       // A name that a filter such as `grep` has passed on is still that key.
       if !line.isEmpty { list.add(Item(bytes: line, kind: listed[line] ?? .text, trace: output.trace.part(line))) }
     }
@@ -121,7 +125,7 @@ extension Invocation {
 extension Item {
   /// The item for a message; nil if it is secret.
   package func shown(as name: String, in session: Session) -> String? {
-    let isHidden = trace?.isSecret == true || Secrets.isSecret(Data(bytes), named: name.utf8)
+    let isHidden = trace?.isSecret == true || Secrets.evidence(forVariable: name, holding: Data(bytes)) != .none
     return isHidden && kind == .text && !session.settings.showsSecrets ? nil : Quoting.shown(bytes)
   }
 }

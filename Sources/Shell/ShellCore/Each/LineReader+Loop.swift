@@ -56,7 +56,8 @@ extension LineReader {
     }
     let name = try Self.takeName(from: &body)
     let sample = try sample(of: body, naming: name.text)
-    if isBackground || body.isBackground || sample.layers.contains(where: { $0.systemLine?.outline.isBackground == true })
+    if isBackground || body.isBackground
+      || sample.layers.contains(where: { $0.systemLine?.outline.isBackground == true })
     {
       throw .badArguments("`each` cannot run in the background", remedy: "remove the trailing &", at: keyword)
     }

@@ -97,7 +97,8 @@ struct LineReader {
   }
 
   /// Reads a command that runs no other one, with its pipe or redirection.
-  private mutating func simpleCommand(_ head: CommandTable.Head, from start: Int, operatorAt end: Int) throws(ShellError)
+  private mutating func simpleCommand(_ head: CommandTable.Head, from start: Int, operatorAt end: Int)
+    throws(ShellError)
     -> CommandTable.Parsed
   {
     let command = head.parsed.command

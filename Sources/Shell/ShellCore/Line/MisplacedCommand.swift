@@ -72,7 +72,9 @@ extension Session {
     guard let name = names.first(where: { table.beginsCommand($0) && !variables.findsProgramOrBuiltin($0) }) else {
       return nil
     }
-    if line.repeatsCommands { return "the system shell cannot run etch's `\(name)`; \(MisplacedCommand.loopAdvice(for: name))" }
+    if line.repeatsCommands {
+      return "the system shell cannot run etch's `\(name)`; \(MisplacedCommand.loopAdvice(for: name))"
+    }
     let use = name == "put" ? "run `put KEY $NAME`" : "pass $NAME to `\(name)` on its own line"
     return "the system shell cannot run etch's `\(name)`; store the output with `let NAME = !PROGRAM`, and then \(use)"
   }

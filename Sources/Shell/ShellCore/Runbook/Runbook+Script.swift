@@ -108,8 +108,11 @@ extension Runbook {
     let setsOption = name == "set" && words.dropFirst().first?.text.wholeMatch(of: /-[a-zE]+;?/) != nil
     if setsOption || Self.shellKeywords.contains(name) {
       error.cause = "etch does not support Bash's `\(name)`"
-      let isLoop = ["for", "while", "until"].contains(name)  // Its own remedy leads to `each`.
-      return isLoop ? error : error.advising(generalRemedy)
+      guard ["for", "while", "until"].contains(name) else { return error.advising(generalRemedy) }
+      // Replace the error, which may be about the loop's variable, with one that leads to `each`.
+      var unknown = session.table.unknownCommand(words[0])
+      unknown.cause = error.cause
+      return unknown
     }
     guard isShellScript else { return nil }
     // The error's own remedy leads to a command for keys, but the line may be about local files.

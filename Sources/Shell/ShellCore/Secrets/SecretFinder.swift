@@ -69,7 +69,8 @@ package struct SecretFinder {
   }
 
   package func secrets(in words: [Word]) -> [Secret] {
-    if let pipe = words.indices.dropLast(2).first(where: { words[$0].sign == .pipe && words[$0 + 1].isKeyword("each") }) {
+    if let pipe = words.indices.dropLast(2).first(where: { words[$0].sign == .pipe && words[$0 + 1].isKeyword("each") })
+    {
       return secrets(in: words, aroundLoopAt: pipe)
     }
     let items = words.enumerated().map { index, word in Item(word, at: index) }

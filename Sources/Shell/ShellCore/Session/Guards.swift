@@ -187,11 +187,14 @@ package struct Guards {
         remedy: "check the `let` command or -v flag that sets the variable", at: word)
     }
     for word in words + command.flags.filter({ $0.kind == .key }).compactMap(parsed.flags.word) {
-      let isRelative = word.bytes.first != DirectoryPath.separator && !viewpoint.directory.isEmpty && !word.hasListedName(at: 0)
+      let isRelative =
+        word.bytes.first != DirectoryPath.separator && !viewpoint.directory.isEmpty && !word.hasListedName(at: 0)
       let reason =
         if word.endsInEmptyVariable(asPrefix: isRanged && !parsed.flags[Scope.directory]) {
           "a variable is empty"
-        } else if !isRanged, word.origin == .variable, !word.hasListedName(at: 0), word.bytes.allSatisfy("*?/".utf8.contains) {
+        } else if !isRanged, word.origin == .variable, !word.hasListedName(at: 0),
+          word.bytes.allSatisfy("*?/".utf8.contains)
+        {
           "a variable contains only wildcards and slashes"
         } else if isRelative, session.isDirectoryInDoubt {
           "a variable was empty in the last `cd` command"

@@ -25,7 +25,9 @@ extension CommandTable {
   }
 
   /// A comparison is typed as `value(k) = 1` or as `value(k)=1`.
-  private func expectation(inComparison words: ArraySlice<Word>, of targets: [String], followedBy keywords: [String]) -> Expectation {
+  private func expectation(inComparison words: ArraySlice<Word>, of targets: [String], followedBy keywords: [String])
+    -> Expectation
+  {
     let afterComparison = Expectation.keyword(keywords)
     guard let last = words.last?.bytes else { return .comparison(targets: targets) }
     let endsInOperator = !last.isEmpty && last.allSatisfy(Comparison.isSign)
