@@ -18,6 +18,23 @@ struct ConnectTests {
     }
   }
 
+  @Test("At the prompt, connect takes a member's name, and endpoint health reports a dead endpoint once")
+  func memberName() async throws {
+    let etcd = try await RealEtcd.start(.etch)
+    let list = try await Program.run(Program.etch, ["--endpoints", etcd.clientURL, "member", "list"])
+    let name = list.text.split(separator: ", ")[2]
+    let terminal = try PseudoTerminal.plainPrompt()
+    for (line, answer) in [
+      ("connect \(etcd.clientURL)", "connected to"), ("connect \(name)", "connected to \(etcd.clientURL)"),
+      ("connect \(etcd.clientURL),127.0.0.1:\(FreePort.pick())", "connected to"),
+      ("endpoint health --command-timeout 1s", "unhealthy cluster"),
+    ] {
+      terminal.type(line + "\r")
+      try terminal.wait(for: answer, seconds: 60)
+    }
+    #expect(!terminal.output.contains("is unhealthy: failed"))
+  }
+
   @Test("Ctrl-C ends the password question of a single command at once")
   func interruptedPassword() async throws {
     let etcd = try await RealEtcd.start(.etch)

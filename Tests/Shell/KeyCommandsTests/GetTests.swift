@@ -67,8 +67,8 @@ struct GetTests {
     }
     #expect(try await piped("get /registry/pods/a -w json | \(jq) .kvs").hasPrefix(#"{"header""#))
     #expect(try await piped("diff --prefix /registry/ 1 | cat").contains("+kind: Pod"))
-    _ = try await SampleKeys.script("\(put)\nget /registry/pods/a | \(jq) .metadata > \(folder.file("raw"))")
-    #expect(try folder.read("raw").hasPrefix("k8s"))
+    _ = try await SampleKeys.script("\(put)\nget /registry/pods/a | \(jq) .metadata > \(folder.file("json"))")
+    #expect(try folder.read("json").contains(#""name":"a""#))
   }
 
   @Test(

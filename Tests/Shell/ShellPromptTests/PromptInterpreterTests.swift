@@ -36,7 +36,7 @@ struct PromptInterpreterTests {
       ("put a 1; cat a none", "a=1", "key none not found"),
       ("put a 1 && delete b", "", "corrected: put a 1 && del b"),
       ("pwd && etcdctl --endpoints 127.0.0.1:1 put a 1", "", "other endpoints"),
-      ("for k in a b; do put $k 1; done", "", "repeat COUNT"), ("set -e", "", "first error"),
+      ("for k in a b; do put $k 1; done", "", "| each t"), ("set -e", "", "first error"),
     ])
   func lists(line: String, contents: String, answer: String) async throws {
     let prompt = try await AnsweredPrompt()
@@ -80,7 +80,7 @@ struct PromptInterpreterTests {
       ("delete k", "`del KEY` instead of `delete KEY`"), ("cp k{,.bak}", "braces"), ("redo", "revert KEY"),
       ("wal dump data", "--replay DATA-DIR"), ("drain m1", "move-leader"),
       ("undo --list", "undo --dry-run"), ("find /tmp -name 'lock*' -delete", "rm /tmp/lock*"),
-      ("keys | xargs -n 1 del", "with a pattern"),
+      ("keys | xargs -n 1 del", "| each NAME del"),
       ("put b 2 && get k > /dev/null && del k", "on its own line"), ("get k | cat;ls", "write `env ls`"),
     ])
   func explanations(line: String, answer: String) async throws {

@@ -155,7 +155,8 @@ struct PromptLoopScreenTests {
     try display.type("\r", until: "in revision 3: host a → b")
     try display.wait(for: "with the key's current value and edit again? [Y/n] ")
     try display.home.write("true", to: "editor")
-    try display.type("\r", until: "~ /j port 80 → 81\r\n")
+    try display.type("\r", until: "write the merged value? [y/N] ")
+    try display.type("y\r", until: "~ /j port 80 → 81\r\n")
     try display.type("get /j\r", until: #"{"host":"b","port":81,"tls":true}"#)
   }
 }

@@ -20,6 +20,12 @@
       try await folder.bash(Self.functions + script, timeout: .seconds(600))
     }
 
+    @Test("A list that doesn't fit in memory is refused before each runs a command")
+    func list() async throws {
+      let output = try await bash("small --nodes 1 -c '!seq 2000000 | each k put /$k 1'")
+      #expect(output.status == 3 && output.text.isEmpty && output.errorText.contains("too large"), "\(output)")
+    }
+
     @Test("A full node refuses writes without an alarm, restarts, and takes writes after a compaction", .mergeTier)
     func fullNode() async throws {
       let filling = try await bash("keys 35000 | small --data-dir d import -")

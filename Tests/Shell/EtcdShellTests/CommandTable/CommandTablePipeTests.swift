@@ -83,7 +83,7 @@ struct CommandTablePipeTests {
     let stage = try await makeStage()
     try stage.folder.write("ls -l /app | cat > \(stage.folder.file("out.txt"))\n", to: "setup.etch")
     await stage.run("alias save ls -l /app | cat > out.txt")
-    for line in ["ls -l /app > out.txt", "save", "source setup.etch", "member list | cat > out.txt"] {
+    for line in ["ls -l /app > out.txt", "save", "source setup.etch", "member list > out.txt"] {
       try stage.folder.write("", to: "out.txt")
       await stage.run(line)
       #expect(try stage.folder.read("out.txt").contains(", "), "\(line)")
@@ -95,7 +95,7 @@ struct CommandTablePipeTests {
     await stage.session.end()
   }
 
-  @Test("log gives a search the revision on each line, and other programs the value on its own line")
+  @Test("log gives a pipe the revision on each line")
   func log() async throws {
     let stage = try await makeStage()
     await stage.run("put /app/port $'80\\nit\\'s 82\\n'\ndel /app/port")
@@ -105,9 +105,7 @@ struct CommandTablePipeTests {
           "/app/port@3 PUT 8080", "/app/port@4 PUT 8081", "/app/port@6 PUT 80", "/app/port@6 it's 82",
           "/app/port@7 DELETE",
         ])
-    #expect(try await piped("log /app/owner", to: "grep ^me", on: stage) == ["me"])
-    #expect(try await piped("log /app/owner", to: "tail -1", on: stage) == ["me"])
-    #expect(try await piped("log /app/owner", to: "grep me | sh -c 'cat; : | jq 2>&-; true'", on: stage) == ["me"])
+    #expect(try await piped("log /app/owner", to: "tail -1", on: stage) == ["/app/owner@5 PUT me"])
     await stage.session.end()
   }
 }

@@ -25,6 +25,7 @@ import Testing
     "version", "snapshot restore", "backup", "check perf", "check datascale", "bench put", "bench get", "bench txn",
     "bench watch", "hashkv", "migrate", "check v2store", "completion", "options", "downgrade validate",
     "downgrade enable", "downgrade cancel", "assert", "member replace", "member restart", "monitor",
+    "each",  // It never begins a line, but session.etch has it after a pipe.
   ]
 
   @Test("Every command outside the lab is in a transcript, or listed as an exception")
