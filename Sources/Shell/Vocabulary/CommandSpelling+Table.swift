@@ -236,10 +236,12 @@ extension CommandSpelling {
     Self("subscribe|addwatch <key>", "watch <key>"),
     Self(
       "wait <key>", "await <key>",
-      caveat: "It waits for a change; to wait until a key exists, use `assert 'version(KEY) > 0' --within 30s`"),
+      caveat: "It waits for a change; to wait until a key exists, use `assert 'version(KEY) > 0' --within 30s`, "
+        + "and for a directory `assert 'count(DIRECTORY/) >= 1' --within 30s`"),
     Self(
       "wait|ready",
-      advice: "to wait until etcd is ready, use `etch --dial-timeout 30s endpoint health`; for a key, use `await KEY`"),
+      advice: "to wait until etcd is ready, use `etch --dial-timeout 30s endpoint health`; for a change, use "
+        + "`await KEY`; for keys in a directory, use `assert 'count(DIRECTORY/) >= 1' --within 30s`"),
   ]
 
   private static let writingKeys: [Self] = [
@@ -269,7 +271,6 @@ extension CommandSpelling {
     Self("load", "import"),
     Self("rollback <key> <n>", "revert <key> <n>"),
     Self("rollback|undelete", "undo"),
-    Self("multi|begin", "txn -i"),
   ]
 
   private static let withoutEquivalent: [Self] = [
@@ -281,8 +282,9 @@ extension CommandSpelling {
       advice: "etcd values are strings; use `get KEY` and `put KEY VALUE`"),
     Self(
       "for|while|until|foreach",
-      advice: "use `repeat COUNT COMMAND`, `every 1s COMMAND` or a pattern such as `get /app/*/port`; "
-        + "for other loops, call etch from a shell script"),
+      advice: "pipe a list to `each`, as in `ls /tenants | each t put $t/quota 100` or `!cat FILE | each line …`; "
+        + "to wait for a condition, use `assert COMPARISON --within 30s`"),
+    Self("xargs", advice: "pipe a list to `each`, as in `grep -l done /jobs | each k del $k`"),
     Self("if|test|[|[[", advice: "use `assert COMPARISON && COMMAND`, or `txn if COMPARISON then REQUEST`"),
     Self(
       "set -e|-u|-eu|-ex|-eux|-eo|-euo|-euxo|-o",
@@ -293,7 +295,10 @@ extension CommandSpelling {
     Self("client|clients", advice: "etcd does not list its clients; use `top` to see the load on each member"),
     Self("select", advice: "read keys with `get --prefix PREFIX`, or search their values with `grep PATTERN`"),
     Self("insert", advice: "write a key with `put KEY VALUE`"),
-    Self("commit|exec|push", advice: "each write is committed immediately; use `txn` to combine several writes"),
+    Self(
+      "begin|multi|commit|exec|push",
+      advice: "each write is committed immediately; to commit several together, run the script with --atomic, "
+        + "or use `txn put KEY VALUE; put KEY VALUE`"),
     Self("restore|reset|checkout", advice: "use `undo`, `revert KEY REVISION` or `snapshot restore FILE`"),
     Self("redo", advice: "press Up to repeat the command, or use `revert KEY` to restore the value before the undo"),
     Self("undo list", advice: "use `undo --dry-run` to preview the next undo, or `history`"),
@@ -302,7 +307,7 @@ extension CommandSpelling {
     Self("unlock", advice: "list the background locks with `watches`, and release one with `unwatch NUMBER`"),
     Self("unalias", advice: "an alias lasts until you exit; to change it, use `alias NAME COMMAND`"),
     Self("exec-watch", advice: "use `watch KEY -- PROGRAM`"),
-    Self("jq|yq|sort|awk|cut|base64|xargs", advice: "pipe a command into the program, as in `get KEY | jq .`"),
+    Self("jq|yq|sort|awk|cut|base64", advice: "pipe a command into the program, as in `get KEY | jq .`"),
     Self("\\x|\\pset|format|output", advice: "choose an output format with `:set output FORMAT`"),
     Self(
       "docker|podman kill|rm|run|stop|start",

@@ -51,10 +51,11 @@ struct Plan: Sendable {
     if isDryRun { return .dryRun }
     // A full-screen view such as `browse` asks before every change.
     if Question.askInView != nil { return .confirmed }
+    if invocation.session.stagedOverlay != nil { return .direct }  // `each` asks once, for all its items.
     return needsConfirmation && invocation.asksForConfirmation ? .confirmed : .direct
   }
 
-  var isDryRun: Bool { invocation[DryRun.flag] }
+  var isDryRun: Bool { invocation.flags[DryRun.flag] }
 
   /// True if the user sees the changes first. The change set must then include each key's old state, and be repeatable.
   var isPreviewed: Bool { mode != .direct }

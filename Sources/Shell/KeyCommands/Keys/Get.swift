@@ -1,5 +1,6 @@
 import EtcdAPI
 import Keyspace
+import Platform
 import ShellCore
 import ShellLanguage
 
@@ -17,7 +18,7 @@ extension Command {
       When you pipe or redirect a single key inside etch, as in `get /app | jq .port` or `get /app > app.json`, only
       the value is written, with no newline added. With -w yaml, a Kubernetes object is printed as kubectl prints it.
 
-      At the prompt, a Kubernetes object that you pipe to jq is converted to JSON, and to YAML for text tools.
+      A Kubernetes object that you pipe to jq is converted to JSON. At the prompt, text tools get it as YAML.
 
       If the key does not exist, get fails with error 100 and exit status 4. It does not fail with --missing-ok, for a
       range, or with -w fields, json, protobuf, ndjson or table.
@@ -25,7 +26,7 @@ extension Command {
     examples: ["get /app/port --missing-ok", "get --prefix /app/ --sort-by MODIFY --order DESCEND --limit 10"],
     effects: .readsKeys,
     arityMessage: "get command needs one argument as key and an optional argument as range_end",
-    options: GetOptions.self
+    listsItems: { $0[GetFlags.keysOnly] }, options: GetOptions.self
   ) { options, invocation in
     var request = options.request(for: invocation)
     var printer = try GetPrinter(for: request, options, invocation)
@@ -59,8 +60,30 @@ extension Invocation {
     // A script's `etcdctl …` line succeeds, as etcdctl does.
     let failsOnMissingKey = conventions.failsOnMissingKey && (isTypedAtPrompt || !context.isForEtcdctl)
     if request.rangeEnd.isEmpty, printsNothing, failsOnMissingKey {
-      throw await missingKey(words[0].data, at: revision)
+      throw await explainingMiss(await missingKey(words[0].data, at: revision), at: revision)
     }
+  }
+
+  /// Tells a person at the prompt if the key was deleted recently, or if a local file has its name.
+  private func explainingMiss(_ miss: ShellError, at revision: Int64) async -> ShellError {
+    guard isTypedAtPrompt, viewpoint.revision == 0 else { return miss }
+    var error = miss
+    let key = words[0].data
+    let path = String(decoding: key.trimmingPrefix(viewpoint.directory), as: UTF8.self)
+    if typedPipeline != nil, access(path, R_OK) == 0, access(path + "/", F_OK) != 0 {  // A pasted `cat FILE | …`.
+      error.remedy = "to store the local file of this name, use `put KEY < FILE`; to read it, use `!cat FILE`"
+      error.commands = []
+      return error
+    }
+    guard personReadsResults else { return miss }
+    let deletion = await CommandTimeout.$current.withValue(.milliseconds(250)) {
+      await RecentPast(of: etcd, before: revision).deletion(of: key)
+    }
+    guard let deletion else { return miss }
+    error.cause = "the key was deleted in revision \(deletion)"
+    error.remedy = nil
+    error.commands = [suggestion("revert", keys: [key])]
+    return error
   }
 
   /// Says what was searched, since an empty result prints nothing.

@@ -42,13 +42,16 @@ extension Invocation {
   package func refuseSeveralKeys(inComparison key: Word) async throws {
     let pattern = KeyPattern(wholeKey: key.patternText)
     guard pattern.hasWildcards || key.endsInUnquotedSlash, !context.isForEtcdctl else { return }
-    if pattern.hasWildcards, expandsPatterns { throw ShellError.unexpandedPattern(key, in: command, taking: "one key") }
+    let counting = "to count the keys in a directory, use `assert count(DIRECTORY/) >= 1`"
+    if pattern.hasWildcards, expandsPatterns {
+      throw ShellError.unexpandedPattern(key, in: command, taking: "one key; \(counting)")
+    }
     guard (try? await etcd.pairs(of: [key.data]).isEmpty) == true else { return }
     let filter = pattern.hasWildcards ? KeyFilter(patterns: [pattern]) : KeyFilter()
     guard await hasKeys(under: pattern.hasWildcards ? pattern.head : key.data, filter) else { return }
     throw ShellError.badArguments(
       "a comparison is about one key, but \(key.shown) stands for several",
-      remedy: "name one key; to compare the missing key with exactly this name, quote the name", at: key)
+      remedy: "name one key; \(counting); to compare the missing key with exactly this name, quote the name", at: key)
   }
 
   /// The error for an argument that would select many keys at the prompt, or that looks as if it did.
@@ -68,7 +71,7 @@ extension Invocation {
     guard checksSlash, word.endsInUnquotedSlash, namesOneKey, !isTakenAsDirectory else { return nil }
     return .badArguments(
       "no key is named \(word.shown), and \(command.name) would not apply to the keys in that directory",
-      remedy: "add --prefix for the keys in the directory, or quote the name", at: word)
+      remedy: "add --prefix for the keys in the directory" + (word.endsBare ? ", or quote the name" : ""), at: word)
   }
 
   private func hasPattern(at index: Int) -> Bool { KeyPattern(wholeKey: patternText(at: index)).hasWildcards }
@@ -91,5 +94,6 @@ extension Invocation {
 }
 
 extension Word {
-  var endsInUnquotedSlash: Bool { endsBare && bytes.last == DirectoryPath.separator }
+  /// A directory from a listing counts too, because it doesn't stand for a key with that name either.
+  var endsInUnquotedSlash: Bool { bytes.last == DirectoryPath.separator && (endsBare || endsInListedDirectory) }
 }
