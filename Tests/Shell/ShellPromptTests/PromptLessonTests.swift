@@ -17,7 +17,7 @@ struct PromptLessonTests {
       try await PromptInterpreter(session: prompt.captured.session).run(
         try #require(try Tokenizer.firstStatement(in: line)))
     } catch let error as ShellError {
-      return error.text(forPerson: true)
+      return error.inOwnWords.text()
     }
     return String(sink.output.dropFirst(output) + sink.errors.dropFirst(errors))
   }
