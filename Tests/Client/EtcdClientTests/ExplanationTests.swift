@@ -23,6 +23,12 @@ struct ExplanationTests {
         == "check whether the write was applied before retrying; allow more time with --command-timeout")
   }
 
+  @Test("A request that is too large for a proxy counts as too large, so that it is sent in parts")
+  func tooLargeForProxy() {
+    let status = GRPCStatus(.unknown, "413", origin: .local(.httpStatus(413), mayHaveBeenProcessed: false))
+    #expect(EtcdError(status, write).isTooLarge)
+  }
+
   @Test("After a broken connection, the error says whether a write may have been applied")
   func broken() {
     let status = GRPCStatus(

@@ -17,11 +17,17 @@ struct PreviousReleaseTests {
     let keys: String
   }
 
-  /// Parts of the messages of the breaks that changes.md lists.
-  private let listedBreaks = [
-    "was run", "would never expire", "would lose their leases", "with a lease", "have a lease", "lease has ended",
+  /// Parts of the refusals that changes.md lists.
+  private let listedRefusals = [
+    "would never expire", "would lose their leases", "with a lease", "have a lease", "lease has ended",
     "would apply to all of", "inside a pipeline", "ndjson is empty",
   ]
+
+  /// The output with today's wordings, and without the quotes of keys, which have changed too.
+  private static func reworded(_ output: String) -> String {
+    output.replacing("the same already", with: "unchanged").replacing("took back", with: "undid")
+      .replacing(/left (.*) as it is/) { "skipped \($0.1) without undoing it" }.replacing(/['`\\]/, with: "")
+  }
 
   /// The lines of one of the judge's sessions, with a snapshot of the keys that they begin with.
   private struct GeneratedScript {
@@ -57,7 +63,7 @@ struct PreviousReleaseTests {
       let source = FileManager.default.fileExists(atPath: data) ? node.suffix(2) : node.prefix(2)
       let keys = try await Program.run(program, source + ["get", "--prefix", "", "-w", "ndjson"])
       try #require(keys.status == 0, "\(keys)")
-      return (Outcome(status: run.status, output: run.text, keys: keys.text), run.errorText)
+      return (Outcome(status: run.status, output: reworded(run.text), keys: keys.text), run.errorText)
     }
   }
 
@@ -73,7 +79,9 @@ struct PreviousReleaseTests {
       let (new, errors) = try await script.outcome(of: Program.etch, strictness)
       // Only the release warned of this, which stops it with --warnings-as-errors.
       if new != old, old.status == 128, oldErrors.contains("is relative to the current directory") { continue }
-      if new != old, listedBreaks.contains(where: { errors.contains($0) }) { continue }
+      if new != old, listedRefusals.contains(where: { errors.contains($0) }) { continue }
+      // The check before a file runs may refuse only a script that failed, and must then leave no output.
+      if new != old, errors.contains("was run"), old.status != 0, new.status != 0, new.output.isEmpty { continue }
       #expect(new == old, "seed \(seed), \(script.flags.suffix(1))\n\(script.text)\(errors)")
       statuses[old.status, default: 0] += 1
     }

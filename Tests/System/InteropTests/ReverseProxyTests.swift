@@ -26,7 +26,7 @@ struct ReverseProxyTests {
       guard value == "before" else { break }
       server.kill()
       let put = try await etch("--endpoints", proxy.clientURL, "put", "a", "1")
-      #expect(put.errorText.contains("the proxy at \(proxy.clientURL) got no response from etcd"), "\(put)")
+      #expect(put.errorText.contains("the proxy at \(proxy.clientURL) received no response from etcd"), "\(put)")
       #expect(put.errorText.contains("HTTP status \(kind == .nginx ? 502 : 503)"), "\(put)")
       try await server.restart()
     }
@@ -62,7 +62,7 @@ struct ReverseProxyTests {
     try await eventually { reports.withLock { !$0.isEmpty } }
     try await server.restart()
     try await eventually { reports.withLock { $0.count > 1 } }
-    #expect(reports.withLock { $0 } == ["the proxy at \(proxy.clientURL) got no response from etcd", nil])
+    #expect(reports.withLock { $0 } == ["the proxy at \(proxy.clientURL) received no response from etcd", nil])
     await etcd.close()
   }
 
