@@ -66,6 +66,8 @@ struct PipelineFailureTests {
       put /a $'a\\nb\\n'
       get /a --print-value-only | cat | put /b
       assert value(/b) = $'a\\nb\\n'
+      get /a --print-value-only | grep . | put /c
+      assert value(/c) = $'a\\nb\\n'
       put /s $'a=1\\n'
       get /s --print-value-only | sed s/a/b/ | put /s
       assert value(/s) = $'b=1\\n'

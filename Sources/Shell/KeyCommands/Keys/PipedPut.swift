@@ -98,7 +98,9 @@ struct PipedPut {
     if Self.isBinary(output) { return output }
     let newline = Self.newline
     let text = output.last == newline ? output.dropLast() : output
-    if invocation.inner?.flags.isGiven(GetFlags.valueOnly) == true { return Data(text) }  // It has added the newline.
+    // `--print-value-only` has added a newline to the value's own. A filter such as `grep` may have dropped it again.
+    let hasAddedNewline = invocation.inner?.flags[GetFlags.valueOnly] == true && source?.last == newline
+    if hasAddedNewline, text.last == newline { return Data(text) }
     if old?.last == newline { return text + [newline] }
     return text.contains(newline) && source?.last == newline ? output : Data(text)
   }
