@@ -67,6 +67,14 @@ struct ImportPruneTests {
         == "warning: these keys are detached from their leases and will no longer expire: /app/y\n")
   }
 
+  @Test("A key with a lease far into the source is left out, and fails the import only after the other keys")
+  func lateLease() async throws {
+    let lines = (1000..<4000).map { #"{"key":"/big/\#($0)","value":"1"}"# + "\n" }.joined()
+    let late = try await after("put /big/3500 held --ttl 1h\nimport %f.ndjson", ["f.ndjson": lines])
+    #expect(late.keys.contains("/big/3500=held") && late.keys.contains("/big/3999=1"))
+    #expect(late.errors.contains("/big/3500; only the other keys were imported"), "\(late.errors)")
+  }
+
   @Test("A value that the server refuses fails the import before anything is written")
   func largeValue() async throws {
     let refused = try await after(

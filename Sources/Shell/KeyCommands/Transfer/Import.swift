@@ -67,15 +67,14 @@ extension Command {
     let summary = outcome.summary
     // A written key of the source is a step, and an unchanged or skipped key is an empty step.
     // Deletions are steps too.
-    let unchangedCount = summary.emptyStepCount - summary.leftWithEndedLease.count
+    let unchangedCount = summary.emptyStepCount - summary.leftWithEndedLease.count - summary.leftWithLease.count
     let sourceKeyCount = summary.stepCount + unchangedCount - summary[.delete].count
     if !plan.isPreviewed, !invocation.session.holdsWritesBack, summary[.delete].count > 0 {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
     }
     if !plan.isDryRun || !invocation.personReadsResults {
-      let unchanged = "unchanged"
       var sentence = "\(keyCount(sourceKeyCount)): \(summary[.create].count) new, \(summary[.overwrite].count) changed"
-      sentence += ", \(unchangedCount) \(unchanged)"
+      sentence += ", \(unchangedCount) unchanged"
       if importer.prunes { sentence += "; \(summary[.delete].count) deleted" }
       // If nothing was written, report the current revision, at which the keys already match the source.
       if outcome.revision == nil, invocation.printsFields, !plan.isDryRun,
@@ -87,5 +86,8 @@ extension Command {
       invocation.report(sentence, counts + outcome.fields + ["dry run": .flag(plan.isDryRun)])
     }
     if plan.isDryRun { invocation.console.writeErrorLine("this would \(summary.text)") }
+    if summary.leftWithLease.count > 0 {
+      throw PutPlanner.detachmentError(summary.leftWithLease).rewording { "\($0); only the other keys were imported" }
+    }
   }
 }

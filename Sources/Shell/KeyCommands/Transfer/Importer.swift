@@ -85,6 +85,7 @@ struct Importer {
         }
         var puts = PutPlanner(for: invocation, layout, isGuarded: isGuarded, hasDistinctKeys: keys.isAscending)
         var leasedWithoutTTL = keys.leasedWithoutTTL
+        var mayHaveWritten = false
         // Look up unsorted keys at one revision, so as not to read the import's own writes. Don't do so for a pipe,
         // which may deliver a key long after its stored value has changed.
         var lookup = KeyLookup(on: invocation.etcd, at: revision, keepsRevision: !isPipe && !keys.isAscending)
@@ -96,7 +97,9 @@ struct Importer {
             // Check these before the first write, but after the first read, which shows whether the server is kine.
             try await puts.checkLeases(of: exchange(&leasedWithoutTTL, with: []), leaseTTLs: [:])
             try await puts.checkLeases(of: page, leaseTTLs: leaseTTLs)
-            try puts.checkDetachment(of: page) { stored[$0] }
+            // Once keys have been written, stopping would leave half an import. Such a key is then only left out.
+            if !mayHaveWritten { try puts.checkDetachment(of: page) { stored[$0] } }
+            mayHaveWritten = !isGuarded
             for kv in keys.isAscending ? page : Self.withRepetitionsLast(page) {
               try await take(try await puts.step(to: kv, replacing: stored[kv.key], leaseTTLs: leaseTTLs))
             }

@@ -65,19 +65,22 @@ struct PutPlanner {
 
   /// Throws if a new value would take a key, such as a lock, from its lease.
   func checkDetachment(of keys: [KeyValue], replacing stored: (Data) -> KeyValue?) throws(ShellError) {
-    if mayDetach || isDiff { return }
     var detached = ChangeSet.Sample()
-    for kv in keys {
-      if let old = stored(kv.key), wouldDetach(old, by: kv), !layout.isSame(old.value, kv.value) {
-        detached.add(kv.key)
-      }
-    }
-    if detached.count == 0 { return }
-    throw ShellError(
-      "these keys would lose their leases: \(detached.listed)",
+    for kv in keys where refusesToDetach(stored(kv.key), by: kv) { detached.add(kv.key) }
+    if detached.count > 0 { throw Self.detachmentError(detached, consent: consent) }
+  }
+
+  static func detachmentError(_ keys: ChangeSet.Sample, consent: String = "--yes") -> ShellError {
+    ShellError(
+      "these keys would lose their leases: \(keys.listed)",
       cause: "the source has other values for them, and other leases or none",
       remedy: "skip them with --exclude, or add \(consent) to detach them from their leases",
       status: ExitStatus.invalidInput)
+  }
+
+  private func refusesToDetach(_ stored: KeyValue?, by kv: KeyValue) -> Bool {
+    guard !mayDetach, !isDiff, let stored else { return false }
+    return wouldDetach(stored, by: kv) && !layout.isSame(stored.value, kv.value)
   }
 
   /// Without a lease the key would never expire, and nobody would renew the source's. kine's leases are only TTLs.
@@ -92,6 +95,7 @@ struct PutPlanner {
   {
     var kv = kv
     var step = ChangeSet.Step()
+    if refusesToDetach(stored, by: kv) { return ChangeSet.Step(remark: .hasLease(kv.key)) }
     if !mayDetach, let stored, wouldDetach(stored, by: kv), layout.isSame(stored.value, kv.value) {
       keptKeys.add(kv.key)
       return step
