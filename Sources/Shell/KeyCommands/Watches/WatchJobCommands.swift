@@ -81,10 +81,9 @@ private struct UnwatchOptions: CommandOptions {
 }
 
 extension Invocation {
-  /// The " to run PROGRAM" suffix of a background job's title, which tells similar jobs apart.
+  /// The " to run PROGRAM" suffix of a background job's title. It omits the arguments, which may have any form of password.
   func jobSuffix(running program: [String]) -> String {
-    guard isBackground, !program.isEmpty else { return "" }
-    let line = program.map { Quoting.quoted(Array($0.utf8)) }.joined(separator: " ")
-    return " to run " + secretMask.applied(to: line).truncated(to: 40)
+    guard isBackground, let name = program.first else { return "" }
+    return " to run " + Quoting.shown(Array(name.utf8))
   }
 }

@@ -27,7 +27,7 @@ extension Runbook {
 
   /// True for a line without a command that follows a line which needs a password.
   package func mayBePassword(_ statement: Statement) -> Bool {
-    guard mayPrecedePassword, let first = statement.words.first, !first.looksLikeFlag else { return false }
+    guard mayPrecedePassword, let first = statement.words.first else { return false }
     guard case .own = LineKind(statement, session.table, session.settings, exported: session.script.exported) else {
       return false
     }
@@ -45,7 +45,7 @@ extension Runbook {
         remedy: "to take a password from the next line, add --interactive=false to the line before, and give it once",
         at: line.statement.words.first)
     }
-    mayPrecedePassword = line.setsPassword
+    mayPrecedePassword = line.mayPrecedePassword
     try await check(line, of: kind)
     switch kind {
     case .own, .compound:

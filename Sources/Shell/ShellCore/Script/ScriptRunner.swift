@@ -76,6 +76,7 @@ package struct ScriptRunner {
       if outcome.skipsNextLine {
         skip(continuation: statement, &runbook, &outcome)
       } else if let line = session.plainLine(statement) {
+        runbook.mayPrecedePassword = false
         if isBatched, await add(line, to: &batch, &outcome) { continue }
         guard !outcome.isOver, begin(statement, &outcome) else { continue }
         echo(statement)

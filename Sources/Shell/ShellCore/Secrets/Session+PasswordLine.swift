@@ -15,11 +15,10 @@ extension Session {
 }
 
 extension Line {
-  /// True for `user add NAME` and `user passwd NAME` without a password in the name, even if the line is invalid.
-  var setsPassword: Bool {
-    guard let index = words.firstIndex(where: { $0.isKeyword("user") }) else { return false }
-    let rest = words[(index + 1)...].map(\.text)
-    return ["add", "passwd"].contains(rest.first) && !rest.contains { $0.contains(":") || $0.contains("-password") }
+  /// True if a password on the next line would be read as a command, as after `user add NAME`, or an invalid form of it.
+  var mayPrecedePassword: Bool {
+    guard let parsed = (try? command.get())?.layers.last else { return words.contains { $0.isKeyword("user") } }
+    return parsed.lacksPassword && !takesPasswordLine
   }
 
   /// True for `user add NAME --interactive=false`, and for any invalid line with that flag.
@@ -27,10 +26,15 @@ extension Line {
     guard let parsed = (try? command.get())?.layers.last else {
       return words.contains { $0.text == "--interactive=false" }
     }
-    let hasPassword =
-      parsed.words.contains { $0.bytes.contains(UInt8(ascii: ":")) }
-      || parsed.command.flags.contains { $0.name.hasSuffix("-password") && parsed.flags.isGiven($0) }
-    return parsed.command.group == .auth && parsed.mayReadNextLines && !hasPassword
-      && !parsed.flags[Flag.bool("interactive", default: true, "")]
+    return parsed.lacksPassword && !parsed.flags[Flag.bool("interactive", default: true, "")]
+  }
+}
+
+extension CommandTable.Parsed {
+  /// True for a command that sets a password, if neither its line nor a file gives one.
+  fileprivate var lacksPassword: Bool {
+    let flagsForPassword = command.flags.filter { $0.name.hasSuffix("-password") }
+    return command.group == .auth && !flagsForPassword.isEmpty && !flagsForPassword.contains(where: flags.isGiven)
+      && !words.contains { $0.bytes.contains(UInt8(ascii: ":")) } && redirection?.input == nil
   }
 }

@@ -28,11 +28,6 @@ extension Invocation {
   /// looks random, so that a commit hash can be reviewed in a script's preview.
   package var evidenceToHide: SecretEvidence { personTypesAndReads ? .appearance : .token }
 
-  /// Hides the secrets of this command's arguments.
-  package var secretMask: SecretMask {
-    secretMask(for: command.name.split(separator: " ").map { Word(String($0)) } + words)
-  }
-
   /// Hides the secrets of a command's words in a message that quotes them.
   package func secretMask(for words: [Word]) -> SecretMask {
     SecretMask(words, table: session.table, showsValues: showsSecrets)

@@ -128,7 +128,8 @@ extension Session {
 extension Invocation {
   /// Prints a warning, or throws it if the session treats warnings as errors.
   package func warn(_ message: String) throws(ShellError) {
-    try session.warn(Warning(secretMask.applied(to: message)))
+    let mask = secretMask(for: command.name.split(separator: " ").map { Word(String($0)) } + words)
+    try session.warn(Warning(mask.applied(to: message)))
   }
 
   package func note(_ message: String) { session.note(Warning(message)) }

@@ -33,7 +33,8 @@ struct PlantedSecretTests {
   private static let scriptLines = [
     "user add ann --interactive=false\nSECRET", "user passwd ann --interactive=false\nSECRET",
     "user add $nobody --interactive=false\nSECRET", "user add ann\nSECRET\nSECRET",
-    "user add ann --interactiv=false\nSECRET", "watch /k -- true -u ann:SECRET &\njobs\nunwatch --all",
+    "user add ann --interactiv=false\nSECRET", "user add ann --endpoints=a:1\nSECRET",
+    "watch /k -- true -pSECRET &\njobs\nunwatch --all",
     "put /app/login ann SECRET",
   ]
 
