@@ -23,7 +23,9 @@ extension Word {
     itemParts.contains { $0.range.lowerBound == offset && $0.kind != .text }
   }
 
-  package var endsInListedDirectory: Bool {
-    itemParts.last.map { $0.kind == .directory && $0.range.upperBound == bytes.count } ?? false
+  package var endsInListedDirectory: Bool { endsInItem(of: .directory) }
+
+  package func endsInItem(of kind: ItemKind) -> Bool {
+    itemParts.last.map { $0.kind == kind && $0.range.upperBound == bytes.count } ?? false
   }
 }

@@ -285,7 +285,10 @@ extension CommandSpelling {
       advice: "pipe a list to `each`, as in `ls /tenants | each t put $t/quota 100` or `!cat FILE | each line …`; "
         + "to wait for a condition, use `assert COMPARISON --within 30s`"),
     Self("xargs", advice: "pipe a list to `each`, as in `grep -l done /jobs | each k del $k`"),
-    Self("if|test|[|[[", advice: "use `assert COMPARISON && COMMAND`, or `txn if COMPARISON then REQUEST`"),
+    Self(
+      "if|test|[|[[",
+      advice: "use `txn if COMPARISON then REQUEST`, or `assert COMPARISON` to stop; "
+        + "to act on the keys with some value, use `grep -l PATTERN DIRECTORY | each k COMMAND`"),
     Self(
       "set -e|-u|-eu|-ex|-eux|-eo|-euo|-euxo|-o",
       advice: "scripts and pasted lines already stop at the first error, and at a variable that is not set"),

@@ -40,14 +40,19 @@ struct LoopPreview {
     var isStored = false  // A program that only computes a value may run, as in an atomic script.
     for layer in parsed.layers {
       let command = layer.command
-      // `exit` would drop the writes, `log` needs the real history, and an alias may stand for anything.
-      let isExcluded = [Command.source, .each, .exit, .log, .alias].contains { $0 === command }
+      // `exit` would drop the writes, `cd` would outlast a no, `log` needs the real history, and an alias may be anything.
+      let isExcluded = [Command.source, .each, .exit, .log, .alias, .changeDirectory].contains { $0 === command }
+      // A condition may no longer hold after the question, and the overlay's revisions are not the real ones.
+      let hasCondition = command.syntax == .requests || command.syntax == .comparisons
+      let format = layer.flags.given(GlobalFlags.format) ?? session.settings.format
+      let showsRevision = layer.effects.writes && (isStored || format != .simple)
       // A pause or a wait expects the earlier writes to have reached the cluster.
       let waits =
         command === Command.sleep || command === Command.repeat
         || command.flags.contains { $0.name == "within" && layer.flags.isGiven($0) }
       let effects = isStored ? layer.effects.subtracting(.runsPrograms) : layer.effects
-      guard !isExcluded, !waits, Self.groups.contains(command.group), effects.isSubset(of: Self.effects),
+      guard !isExcluded, !hasCondition, !showsRevision, !waits, Self.groups.contains(command.group),
+        effects.isSubset(of: Self.effects),
         isStored || layer.externalPrograms.isEmpty, !layer.allEffects.contains(.writesFiles)
       else { return false }
       if command.syntax == .assignment || layer.storesPipeline { isStored = true }

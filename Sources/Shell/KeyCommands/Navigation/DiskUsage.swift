@@ -18,7 +18,8 @@ extension Command {
     details: """
       Prints the size, number of keys and name of each entry, followed by the total for the directory. Sizes include
       current keys and values, but not the history stored in the database. Because etcd does not report sizes, du
-      reads every value; use --count-only to avoid this. At the prompt, a long list of counts also begins with the total.
+      reads every value; use --count-only to avoid this. `let` then stores only the total, and at the prompt, a long list
+      also begins with it.
 
       du also counts the values that Kubernetes has encrypted with each key, and the Secrets that
       are not encrypted.
@@ -32,7 +33,8 @@ extension Command {
     var total = EntryUsage(name: invocation.isPattern(at: 0) ? Data() : prefix)  // An empty name prints as "total".
     let beginsWithTotal = !options.measuresSizes && invocation.personTypesAndReads && invocation.format == .simple
     // Entries arrive in the order of their names, so any other order has to wait for the last one.
-    let holdsEntries = options.order != .name
+    let isStoredCount = !options.measuresSizes && invocation.console.result != nil && invocation.format == .simple
+    let holdsEntries = options.order != .name || isStoredCount
     var held = [EntryUsage]()
     func take(_ entry: EntryUsage) {
       total.add(entry)
@@ -55,6 +57,7 @@ extension Command {
       total.keyBytes = file.key.count
       total.valueBytes = file.value.count
     }
+    if isStoredCount { return invocation.console.writeLine("\(total.count)") }
     if beginsWithTotal, holdsEntries { table.leadingTotal = total.count }
     for entry in options.order.sorted(held, by: { ($0.name, $0.keyBytes + $0.valueBytes, $0.count) }) {
       table.add(entry)

@@ -71,7 +71,17 @@ package struct Comparison {
       .badArguments("count needs a directory, but \(problem)", remedy: remedy, at: word)
     }
     let name = Quoting.quoted(compare.key)
-    if keyAsTyped(in: word)?.hasActiveWildcard == true {
+    if word.bytes.contains("()".utf8) { throw refusal("the name is empty", remedy: "name one, such as `count(/)`") }
+    // A system shell needs quotes around a pattern too, so they don't show that the wildcards are meant literally.
+    var isPattern = keyAsTyped(in: word)?.hasActiveWildcard == true
+    let pattern = KeyPattern(wholeKey: Array(compare.key))
+    if !isPattern, pattern.hasWildcards, word.valueParts.isEmpty,
+      try await invocation.etcd.isDirectoryEmpty(compare.key)
+    {
+      let request = RangeRequest(KeyRange(prefix: pattern.head), at: 0) { $0.countOnly = true }
+      isPattern = try await invocation.etcd.range(request).count > 0
+    }
+    if isPattern {
       throw refusal("\(name) is a pattern", remedy: "name a directory, as in `count(/services/api/) >= 1`")
     }
     if word.valueParts.contains(where: { $0.isEmpty && "(/".utf8.contains(word.bytes[..<$0.lowerBound].last ?? 0) }) {

@@ -69,9 +69,11 @@ extension Invocation {
     // With patterns, a read takes the name for a directory. `let` needs the exact key, as at the prompt.
     let isTakenAsDirectory = use == .reads && (expandsPatterns || console.result != nil)
     guard checksSlash, word.endsInUnquotedSlash, namesOneKey, !isTakenAsDirectory else { return nil }
+    // A listing may also have keys, which --prefix would extend to their neighbours.
+    let flag = word.endsInListedDirectory ? "-r" : "--prefix"
     return .badArguments(
       "no key is named \(word.shown), and \(command.name) would not apply to the keys in that directory",
-      remedy: "add --prefix for the keys in the directory" + (word.endsBare ? ", or quote the name" : ""), at: word)
+      remedy: "add \(flag) for the keys in the directory" + (word.endsBare ? ", or quote the name" : ""), at: word)
   }
 
   private func hasPattern(at index: Int) -> Bool { KeyPattern(wholeKey: patternText(at: index)).hasWildcards }

@@ -20,6 +20,10 @@ extension LineReader {
       guard word.joinsCommands || word.isKeyword(";") || isForProgram || precedesCommand else { continue }
       let separator = word.endsInSemicolon ? ";" : word.text
       refusedOperator = word
+      if separator == "||", next.isKeyword("exit"), !isForProgram {
+        throw .badArguments(
+          "etch has no `||`", remedy: "omit `|| exit`, because a script already stops at the first error", at: word)
+      }
       // A line after a watch would never run.
       let mayBeSplit = !isForProgram || (precedesCommand && !parsed.effects.contains(.keepsRunning))
       throw .badArguments(

@@ -27,7 +27,8 @@ struct OutputPipe: Sendable {
     effects = command.allEffects
     context = command.context
     let format = command.flags.given(GlobalFlags.format) ?? (output?.isPlain == true ? .simple : session.format)
-    printsText = format == .simple && command.command.needsNode && command.command.name != "get"
+    printsText =
+      format == .simple && command.command.needsNode && command.command.name != "get" && !effects.contains(.backsUp)
     self.line = line
     self.sign = sign
     self.session = session

@@ -124,7 +124,10 @@ extension Runbook {
     let setsOption = name == "set" && words.dropFirst().first?.text.wholeMatch(of: /-[a-zE]+;?/) != nil
     if setsOption || Self.shellKeywords.contains(name) {
       error.cause = "etch does not support Bash's `\(name)`"
-      guard ["for", "while", "until"].contains(name) else { return error.advising(generalRemedy) }
+      guard ["for", "while", "until"].contains(name) else {
+        let ownWay = isShellScript ? nil : CommandSpelling.first(matching: words)?.remedy
+        return error.advising(ownWay ?? generalRemedy)
+      }
       // Replace the error, which may be about the loop's variable, with one that leads to `each`.
       var unknown = session.table.unknownCommand(words[0])
       unknown.cause = error.cause

@@ -185,6 +185,11 @@ package struct Guards {
         "the variable is empty, so \(command.name) would apply to every key; nothing was changed",
         remedy: "check the `let` command or -v flag that sets the variable", at: word)
     }
+    if parsed.flags[Scope.prefix], let word = words.first, word.endsInItem(of: .key) {
+      throw .badArguments(
+        "\(word.shown) is a listed key, and --prefix would extend \(command.name) to every name that begins with it",
+        remedy: "omit --prefix, or use -r for the keys in a directory", at: word)
+    }
     for word in words + command.flags.filter({ $0.kind == .key }).compactMap(parsed.flags.word) {
       let isRelative =
         word.bytes.first != DirectoryPath.separator && !viewpoint.directory.isEmpty && !word.hasListedName(at: 0)

@@ -34,6 +34,16 @@ struct EachPromptTests {
     #expect(try await prompt.contents.count == 300)
   }
 
+  @Test("A transaction's condition is checked when it writes, and not before the question")
+  func condition() async throws {
+    let prompt = try await AnsweredPrompt(keys: ["/t/a/plan", "/t/a/x"])
+    prompt.person.meanwhile.withLock {
+      $0 = { [etcd = prompt.etcd] in _ = try await etcd.put(PutRequest("/t/a/plan", "2")) }
+    }
+    try await prompt.type("ls /t | each t txn if value($t/plan) = 1 then del $t/x", answering: "y")
+    #expect(try await prompt.contents == ["/t/a/plan=2", "/t/a/x=1"])
+  }
+
   @Test("An error at a later item leaves the earlier ones unwritten")
   func failure() async throws {
     let prompt = try await AnsweredPrompt(keys: ["/t/a/x", "/t/b/q"])
