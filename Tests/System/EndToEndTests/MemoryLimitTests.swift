@@ -98,6 +98,8 @@
       locks /app
       log --prefix /app/
       await --prefix /app/ --rev 1 --count 35000
+      --atomic -c 'cp -r /app /copy'
+      --dry-run -c 'cp -r /app /copy'
       cp -r /app /copy
       mv -r /copy /moved
       del --prefix /moved/ --prev-kv

@@ -223,10 +223,10 @@ struct Overlay: Sendable {
   private static func memorySize(of byteCount: Int) -> Int { 3 * byteCount + 1500 }
 
   private func checkMemory() throws(EtcdError) {
-    guard memorySize > SizeLimit.document.bytes else { return }
+    guard memorySize > SizeLimit.store.bytes else { return }
     throw EtcdError(
       .resourceExhausted, "the writes are too large to hold in memory",
-      cause: "the limit is \(SizeLimit.document), based on the memory available to etch",
+      cause: "the limit is \(SizeLimit.store), based on the memory available to etch",
       remedy: "split the script or its input into smaller parts")
   }
 
