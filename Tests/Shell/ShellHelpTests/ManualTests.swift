@@ -29,11 +29,9 @@ struct ManualTests {
   func length() {
     let generated = ["commands.md", "benchmarks.md", "README.md"]
     let forContributors = ["architecture.md", "contributing.md"]
-    let others = generated + forContributors + ["changes.md"]
-    let forUsers = ManualDocument.all.filter { !others.contains($0.testDescription) }
+    let forUsers = ManualDocument.all.filter { !(generated + forContributors).contains($0.testDescription) }
     #expect(forUsers.filter { $0.wordCount > 3000 }.map(\.testDescription) == [])
-    #expect(forUsers.map(\.wordCount).reduce(0, +) <= 30_000)
-    #expect(ManualDocument.named("changes.md").wordCount <= 3700)  // It must keep every upgrade step.
+    #expect(forUsers.map(\.wordCount).reduce(0, +) <= 32_000)
     #expect(forContributors.map { ManualDocument.named($0).wordCount }.reduce(0, +) <= 5000)
   }
 
