@@ -71,9 +71,9 @@ import Testing
       output.text.trimmingPrefix(/\s+/)
         == """
         500 OK
-        Error: nothing was written: /a/1000 has changed since the script began to read
-        Error: nothing was written: /a/1499 has changed since the script began to read
-        Error: nothing was written: /a/2 has changed since the script began to read
+        Error: nothing was written: /a/1000 changed in the cluster while the script was running
+        Error: nothing was written: /a/1499 changed in the cluster while the script was running
+        Error: nothing was written: /a/2 changed in the cluster while the script was running
         500 keys moved
         1000 keys written at revision REV
         500\t/b/

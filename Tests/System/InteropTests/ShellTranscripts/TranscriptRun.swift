@@ -20,7 +20,7 @@ enum TranscriptRun {
       let marker = "@@@ \(step.number)\n"
       let received: [UInt8]
       do {
-        try shell.write("\(variables.replace(in: step.command))\n\(step.input)echo '\(marker.dropLast())'\n")
+        try shell.write("\(variables.replace(in: step.command))\n\(step.input)-w simple echo '\(marker.dropLast())'\n")
         received = try shell.answer { $0.suffix(marker.utf8.count).elementsEqual(marker.utf8) }
       } catch {
         throw Program.Failure("\(transcript.name):\(step.number): `\(step.command)`: \(error)")
