@@ -30,9 +30,15 @@ Tests/Benchmarks/figures.py --etch .build/packages/bin/etch --etcd "$(.ci/newest
 ```"""
 
 METHOD = """\
-Each figure is the median of {rounds} rounds. The programs alternate, and each round verifies that the work was done. Values are
-100 bytes long unless the row says otherwise. Both servers sync every write to disk before they acknowledge it. The machine's
-speed varies over time, so compare etch only with the baseline beside it."""
+Failover is the median of 7 rounds, on five members. The server's memory and `/livez` were measured once. Every other figure is
+the median of {rounds} rounds. `status` ran on three members with 1,000,000 keys. The programs alternate, and each round verifies
+that the work was done. Values are 100 bytes long unless the row says otherwise. Both servers sync every write to disk before
+they acknowledge it. The machine's speed varies over time, so compare etch only with the baseline beside it. `.ci/newest-etcd`
+needs Debian's suite forky, and fetches its newest etcd 3.5."""
+
+RATIOS = """\
+The ratio is etch's figure divided by the other. Lower is better, except for puts per second. The failover figure is for a leader
+whose process exits. A hung leader takes an [election timeout](serving.md#tuning-the-heartbeat-interval-and-election-timeout)."""
 
 NOTATION = """\
 A cell with three numbers shows etch's result, the baseline's result, and the ratio of the two. The baseline is etcd unless the
@@ -192,8 +198,9 @@ def markdown(conditions: Conditions, results: list[Result]) -> str:
     contents = f"The repository has the other figures, in `{SHELL_FILE}` and `{SERVER_FILE}`."
     run = (f"Measured on {conditions.date} with {conditions.versions}, on {conditions.machine}. "
            f"These commands generated all figures in {conditions.minutes:.0f} minutes:")
-    return document(["# Benchmarks", "Performance measurements, and how to reproduce them.", summary(results), contents,
-                     "## Method", paragraph(run), COMMANDS, paragraph(METHOD.format(rounds=conditions.rounds))])
+    return document(["# Benchmarks", "Performance measurements, and how to reproduce them.", summary(results),
+                     paragraph(RATIOS), contents, "## Method", paragraph(run), COMMANDS,
+                     paragraph(METHOD.format(rounds=conditions.rounds))])
 
 
 def introduction(title: str) -> list[str]:
