@@ -30,7 +30,7 @@ Tests/Benchmarks/figures.py --etch .build/packages/bin/etch --etcd "$(.ci/newest
 ```"""
 
 METHOD = """\
-Failover is the median of 7 rounds, on five members. The server's memory and `/livez` were measured once. Every other figure is
+Failover is the median of {elections} rounds, on five members. The server's memory and `/livez` were measured once. Every other figure is
 the median of {rounds} rounds. `status` ran on three members with 1,000,000 keys. The programs alternate, and each round verifies
 that the work was done. Values are 100 bytes long unless the row says otherwise. Both servers sync every write to disk before
 they acknowledge it. The machine's speed varies over time, so compare etch only with the baseline beside it. `.ci/newest-etcd`
@@ -200,7 +200,7 @@ def markdown(conditions: Conditions, results: list[Result]) -> str:
            f"These commands generated all figures in {conditions.minutes:.0f} minutes:")
     return document(["# Benchmarks", "Performance measurements, and how to reproduce them.", summary(results),
                      paragraph(RATIOS), contents, "## Method", paragraph(run), COMMANDS,
-                     paragraph(METHOD.format(rounds=conditions.rounds))])
+                     paragraph(METHOD.format(rounds=conditions.rounds, elections=2 * conditions.rounds + 1))])
 
 
 def introduction(title: str) -> list[str]:

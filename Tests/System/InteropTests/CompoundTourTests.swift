@@ -85,7 +85,7 @@ struct CompoundTourTests {
     try await expect(
       script,
       ["730 keys moved", "600 keys copied", "SUCCESS", "400", "OK", "330"] + restored + [
-        "+ … and 325 more", "took back del: 330 keys", "1 key reverted to revision 1041",
+        "+ … and 325 more", "undid `del`: 330 keys", "1 key reverted to revision 1041",
         "730 keys: 130 new, 0 changed, 600 unchanged", "330 keys reverted to revision \(revision)",
       ])
   }

@@ -13,5 +13,5 @@ start n2
 await "can't be compared" etch endpoint hashkv --rev 3
 await OK etcdctl put a 3
 
-refuse 'n2 runs etch' at n1 etch downgrade enable 3.4
-refuse 'n2 runs etch' at n2 etch downgrade validate 3.4
+refuse 'n2 runs the etch server' at n1 etch downgrade enable 3.4
+refuse 'n2 runs the etch server' at n2 etch downgrade validate 3.4
