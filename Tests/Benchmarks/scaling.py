@@ -96,7 +96,7 @@ CASES = [
     Case("make-mirror ENDPOINT --prefix /load/ --dest-prefix /copy/", store=Store.FULL, fills="/copy/"),
     *(Case("del --prefix /load/", says="KEYS\n", store=Store.FULL, program=program) for program in ("etcdctl", "etch")),
     Case("revert --prefix /load/ --rev -1", store=Store.DELETED, fills=PREFIX),
-    Case("-c 'del --prefix /load/' -c undo", says="took back", store=Store.FULL, fills=PREFIX),
+    Case("-c 'del --prefix /load/' -c undo", says="undid", store=Store.FULL, fills=PREFIX),
 ]
 
 

@@ -1,5 +1,6 @@
 import EtcdAPI
 import GRPCWire
+import Keyspace
 import Testing
 
 @testable import EtcdClient

@@ -123,7 +123,7 @@ struct ScriptJudgeTests {
   /// `undo` shows first.
   private func timeless(_ output: String) -> String {
     let plain = output.replacing(/(@|revisions? )\d+( to \d+)?/, with: "@")
-    return output.contains("took back") ? plain.replacing(/[-+~] \/[abc]\/[d\/0-9]+\n/, with: "") : plain
+    return output.contains("undid") ? plain.replacing(/[-+~] \/[abc]\/[d\/0-9]+\n/, with: "") : plain
   }
 
   /// The differences as `diff` prints them, without revisions.
