@@ -353,7 +353,8 @@ let package = Package(
       .testTarget(
         name: "EtcdClientTests",
         dependencies: [
-          "etch", "EtcdAPI", "GRPCWire", "EtcdClient", "TestSupport", "ServerTestSupport", nioCore, nioPosix,
+          "etch", "EtcdAPI", "GRPCWire", "EtcdClient", "Keyspace", "TestSupport", "ServerTestSupport", nioCore,
+          nioPosix,
         ]),
       .testTarget(name: "DiagnosisTests", dependencies: ["Diagnosis", "EtcdAPI", "EtcdClient", "TestSupport"])
     ),

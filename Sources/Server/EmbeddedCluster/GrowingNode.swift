@@ -80,9 +80,12 @@ extension GrowingNode: Etcd {
     try await forward { etcd throws(EtcdError) in try await etcd.call(rpc, request, at: endpoint) }
   }
 
-  /// Keeps the node's shortcut for a put, which ``call(_:_:at:)`` would pass by.
+  /// Takes the standalone node's synchronous shortcut, on which the speed of piped scripts depends.
   public func put(_ request: PutRequest) async throws(EtcdError) -> PutResponse {
-    try await forward { etcd throws(EtcdError) in try await etcd.put(request) }
+    if case .standalone(let node) = current, !Task.isCancelled {
+      do { return try node.putInMemory(request) } catch { guard error.is(.stopped) else { throw error } }
+    }
+    return try await forward { etcd throws(EtcdError) in try await etcd.put(request) }
   }
 
   public func leaseKeepAlive(_ request: LeaseKeepAliveRequest) async throws(EtcdError) -> LeaseKeepAliveResponse {

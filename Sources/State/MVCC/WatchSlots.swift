@@ -35,7 +35,10 @@ public struct WatchSlots<Value: Sendable>: Sendable {
     }
   }
 
+  @inlinable
   public var all: [(id: WatchTable.ID, value: Value)] {
-    slots.indices.compactMap { index in slots[index].map { (ids[index], $0) } }
+    var all: [(id: WatchTable.ID, value: Value)] = []
+    for index in ids.indices { if let value = slots[index] { all.append((ids[index], value)) } }
+    return all
   }
 }

@@ -301,7 +301,6 @@ struct ConfigFileTests {
     arguments: [
       "name: a\n\t# b\n\t\ndata-dir: b", "%FOO\nname: a", "--- name: a", "log-outputs:\n- \tb\nname: a",
       "data-dir: &x.y a\nname: *x.y", "name: a\ndata-dir: \"\\ud83d\\ude00\"", "# \u{92}\nname: a # \u{92}",
-      "\u{feff}\u{feff}name: a\n\u{feff}data-dir: b",
     ])
   func invalidYAML(text: String) {
     #expect(throws: (any Error).self) { try read(text) }

@@ -199,9 +199,9 @@ struct ExportTests {
       ("{\"value\":\"1\"}", "line 1 of FILE has no key"), ("{\"key\":\"a\"}", "line 1 of FILE has no value"),
       ("\n{\"key\":\"a\",\"value\":\"1\"", "line 2 of FILE starts a JSON value that is never closed"),
       ("{\"key\":\"a\",\"value\":\"1\n{}", "line 1 of FILE has an unterminated string"),
-      ("{\"key\":\"a\",\"value\":\"1\",\"lease\":\"x\"}", "line 1 of FILE has a lease that is not an ID"),
+      ("{\"key\":\"a\",\"value\":\"1\",\"lease\":\"x\"}", "line 1 of FILE has an invalid lease ID"),
       ("[1]", "line 1 of FILE contains JSON that is not a key-value record"),
-      ("{\"key_base64\":\"*\"}", "line 1 of FILE has a key_base64 that is not Base64"),
+      ("{\"key_base64\":\"*\"}", "line 1 of FILE has invalid Base64 in the field key_base64"),
       ("{\"kvs\":[{\"key\":\"YQ==\"}]}", "line 1 of FILE has keys without values"),
       (
         #"[{"create_revision":2,"key":"YQ==","value":"MQ=="}]"#,

@@ -25,7 +25,7 @@ struct MissingKeyTests {
       ("get zz", "key zz not found; did you mean /zz?"), ("get /one", "key /one not found; did you mean one?"),
       ("get /app", "key /app not found; /app/ is a directory with 2 keys"),
       ("get app", "key app not found; /app/ is a directory with 2 keys"),
-      ("get /zz/", "key /zz/ not found; did you mean /zz?"), ("get 'no key'", "key 'no key' not found"),
+      ("get /zz/", "key /zz/ not found; did you mean /zz?"), ("get 'no key'", "key no\\ key not found"),
       ("get /", "key / not found"), ("log zz", "key zz not found; did you mean /zz?"),
       ("diff zz@2", "key zz not found; did you mean /zz?"), ("cp zz a", "key zz not found; did you mean /zz?"),
       ("ls /nope", "/nope/ is empty"), ("ls app", "app/ is empty; /app/ is a directory with 2 keys"),

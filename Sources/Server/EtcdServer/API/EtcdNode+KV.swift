@@ -52,7 +52,7 @@ extension EtcdNode {
   }
 
   /// Applies a put synchronously. This is the fast path for scripts that fill an in-memory node.
-  func putInMemory(_ request: PutRequest) throws(EtcdError) -> PutResponse {
+  package func putInMemory(_ request: PutRequest) throws(EtcdError) -> PutResponse {
     try check(request)
     guard case .put(var response) = try admitAndApplyInMemory(.put(request), by: .root).get() else {
       preconditionFailure("a put answers a put")

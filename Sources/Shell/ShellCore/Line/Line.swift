@@ -58,8 +58,9 @@ package struct Line: Sendable {
   init?(plain statement: Statement, _ table: CommandTable) {
     let words = statement.words
     guard statement.tail == nil, !statement.isBackground, !words.isEmpty,
+      words.indices.allSatisfy({ words[$0].isPlain }),
       let writeCommand = table.singleWordCommands[words[0].bytes], writeCommand.syntax == .usual,
-      writeCommand.plainWrite != nil, words.indices.allSatisfy({ words[$0].isPlain })
+      writeCommand.plainWrite != nil
     else { return nil }
     let head = CommandTable.Head(parsed: .init(command: writeCommand), first: words[0], end: 1)
     do { command = .success(try table.parse(words[1...], after: head)) } catch { command = .failure(error) }

@@ -152,17 +152,17 @@ extension Runbook {
 
   /// The warning for a valid etch line that would do something else in Bash; nil for any other line.
   private func bashDifferenceWarning(for line: Line) -> Warning? {
-    guard let parsed = try? line.command.get(), let first = line.statement.words.first(where: { $0.text != "time" })
-    else { return nil }
+    guard let first = line.statement.words.first(where: { $0.text != "time" }) else { return nil }
     let name = first.text
+    guard Self.sharedCommands.contains(name) || Self.conflictingCommands.contains(name) || name == "!",
+      let parsed = try? line.command.get()
+    else { return nil }
     if Self.sharedCommands.contains(name) {
       let hasEchoOption = ["-n", "-e", "-E", "-ne", "-en"].contains(parsed.words.first?.text)
       if !hasEchoOption, line.mistake == nil, agreement.isExact(line) { return nil }
     } else if parsed.command.runsSystemLine {
       // Only `! COMMAND` with a space needs the note, because in Bash that negates the exit status.
       guard parsed.words.first?.text.hasPrefix(" ") == true else { return nil }
-    } else if !Self.conflictingCommands.contains(name) {
-      return nil
     }
     return Warning(
       "this is etch's own `\(name)`, which does not do what the line would do in Bash",

@@ -17,7 +17,8 @@ extension Session {
 extension Line {
   /// True if a password on the next line would be read as a command, as after `user add NAME`, or an invalid form of it.
   var mayPrecedePassword: Bool {
-    guard let parsed = (try? command.get())?.layers.last else { return words.contains { $0.isKeyword("user") } }
+    guard words.indices.contains(where: { words[$0].bytes.elementsEqual("user".utf8) }) else { return false }
+    guard let parsed = (try? command.get())?.layers.last else { return true }
     return parsed.lacksPassword && !takesPasswordLine
   }
 

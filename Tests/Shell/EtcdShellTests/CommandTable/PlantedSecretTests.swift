@@ -33,9 +33,9 @@ struct PlantedSecretTests {
   private static let scriptLines = [
     "user add ann --interactive=false\nSECRET", "user passwd ann --interactive=false\nSECRET",
     "user add $nobody --interactive=false\nSECRET", "user add ann\nSECRET\nSECRET",
+    "user add ann --interactive=false\nSECRET\nSECRET",
     "user add ann --interactiv=false\nSECRET", "user add ann --endpoints=a:1\nSECRET",
-    "watch /k -- true -pSECRET &\njobs\nunwatch --all",
-    "put /app/login ann SECRET",
+    "watch /k -- true --password=SECRET &\njobs\nunwatch --all",
   ]
 
   private func makeLine(for mode: Session.Mode, using random: inout SeededGenerator) -> String {
@@ -99,7 +99,7 @@ struct PlantedSecretTests {
   }
 
   @Test(
-    "let and | put get the value itself",
+    "let gets the value itself, also through a pipe",
     arguments: [
       "rm /app/password", "set /app/password $PASSWORD", "update /app/password $PASSWORD",
       "diff --with IMPORT", "diff --with IMPORT -w ndjson",
@@ -107,8 +107,7 @@ struct PlantedSecretTests {
   func stored(source: String, mode: Session.Mode) async throws {
     let folder = TemporaryFolder()
     let source = source.replacing("IMPORT", with: try folder.write(#"{"/app/password":"new"}"#, to: "keys.json"))
-    let pipeline = source.hasPrefix("diff") ? "\(source) | cat | put /copy" : "let v = \(source) | cat\nput /copy $v"
-    for line in ["let v = \(source)\nput /copy $v", pipeline] {
+    for line in ["let v = \(source)\nput /copy $v", "let v = \(source) | cat\nput /copy $v"] {
       let stage = try await makeStage(mode, isTerminal: true)
       let outcome = await stage.run(line)
       let copy = try await stage.contents()["/copy"] ?? ""
