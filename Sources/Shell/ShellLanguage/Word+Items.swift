@@ -23,6 +23,15 @@ extension Word {
     itemParts.contains { $0.range.lowerBound == offset && $0.kind != .text }
   }
 
+  /// The word as a pattern in which an item's characters are ordinary, and all other wildcards count.
+  package var patternWithLiteralItems: [UInt8] {
+    let backslash = UInt8(ascii: "\\")
+    return bytes.enumerated().flatMap { index, byte in
+      let needsEscape = (Self.isWildcard(byte) || byte == backslash) && itemParts.contains { $0.range.contains(index) }
+      return needsEscape ? [backslash, byte] : [byte]
+    }
+  }
+
   package var endsInListedDirectory: Bool { endsInItem(of: .directory) }
 
   package func endsInItem(of kind: ItemKind) -> Bool {

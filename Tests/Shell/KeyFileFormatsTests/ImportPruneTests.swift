@@ -73,6 +73,9 @@ struct ImportPruneTests {
     let late = try await after("put /big/3500 held --ttl 1h\nimport %f.ndjson", ["f.ndjson": lines])
     #expect(late.keys.contains("/big/3500=held") && late.keys.contains("/big/3999=1"))
     #expect(late.errors.contains("/big/3500; only the other keys were imported"), "\(late.errors)")
+    let script = "put /big/3500 held --ttl 1h\n:set warnings-as-errors on\nimport %f.ndjson"
+    let strict = try await after(script, ["f.ndjson": lines])
+    #expect(!strict.keys.contains("/big/1000") && strict.errors.contains("would lose their leases"), "\(strict.errors)")
   }
 
   @Test("A value that the server refuses fails the import before anything is written")

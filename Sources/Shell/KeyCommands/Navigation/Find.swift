@@ -28,8 +28,7 @@ extension Command {
     listsItems: { _ in true }
   ) { typed in
     var invocation = typed
-    let typedPattern = invocation.words[0]
-    var text = typedPattern.itemParts.isEmpty ? typedPattern.bytes : typedPattern.patternText  // An item is data.
+    var text = invocation.words[0].patternWithLiteralItems
     if invocation.words.count == 2, !KeyPattern(text).canMatch(below: invocation.prefix(at: 1)) {
       // No key in this directory can match, so the words are in Unix's order: the directory, then the name.
       // The name has been resolved as if it were the directory. Undo that, and resolve the first word instead.

@@ -22,7 +22,8 @@ extension Command {
     let text = invocation.directory(at: 0)
     let wordWithItem = invocation.words.first { !$0.itemParts.isEmpty }  // The wildcards of an item are data.
     let pattern = KeyPattern(
-      wholeKey: wordWithItem?.patternText ?? Array(text), in: wordWithItem == nil ? invocation.viewpoint.directory : [],
+      wholeKey: wordWithItem?.patternWithLiteralItems ?? Array(text),
+      in: wordWithItem == nil ? invocation.viewpoint.directory : [],
       crossesSlashes: true)
     let isPattern = (pattern.hasWildcards && !invocation[Scope.prefix]) || invocation.isPattern(at: 0)
     let filter = invocation.filter

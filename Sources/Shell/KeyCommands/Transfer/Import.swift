@@ -51,12 +51,12 @@ extension Command {
     }
     let importer = try Importer(options, for: invocation)
     let plan = Plan(invocation: invocation)
-    var changes = importer.changes(isGuarded: plan.isPreviewed)
     // Read the whole source before writing if a problem at its end, such as a name that selected nothing, would be an
     // error. `--prune` already does so by itself.
     let checksAllFirst =
       (invocation.refusesIncomplete && options.names.count > 1)
       || (invocation.session.settings.treatsWarningsAsErrors && !importer.prunes)
+    var changes = importer.changes(isGuarded: plan.isPreviewed, isReadFirst: checksAllFirst)
     // Changes that await confirmation stay in memory, as do those that are checked first. A dry run only lists them.
     let keepsAllInMemory = plan.isPreviewed ? !plan.isDryRun : checksAllFirst
     if keepsAllInMemory { changes = importer.limitingMemory(of: changes) }

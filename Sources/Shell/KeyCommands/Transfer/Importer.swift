@@ -64,7 +64,9 @@ struct Importer {
 
   /// The import's steps, one for each key. If `isGuarded` is true, a write requires that its key is still as it was
   /// read; otherwise it overwrites the key as `put` does. With `--prune`, all steps are guarded.
-  func changes(isGuarded: Bool, at revision: Int64 = 0) -> ChangeSet {
+  ///
+  /// - Parameter isReadFirst: true if the caller takes all steps before it writes any.
+  func changes(isGuarded: Bool, isReadFirst: Bool = false, at revision: Int64 = 0) -> ChangeSet {
     let changes = ChangeSet(isRepeatable: false) { takeUnchecked in
       try await withScope(checksFileFirst: !prunes) { scope, keys, sourceStore in
         var trace = RenamingTrace(from: renaming.strip, to: renaming.into, isCopy: false, by: invocation)
@@ -99,7 +101,7 @@ struct Importer {
             try await puts.checkLeases(of: page, leaseTTLs: leaseTTLs)
             // Once keys have been written, stopping would leave half an import. Such a key is then only left out.
             if !mayHaveWritten { try puts.checkDetachment(of: page) { stored[$0] } }
-            mayHaveWritten = !isGuarded
+            mayHaveWritten = !isGuarded && !isReadFirst
             for kv in keys.isAscending ? page : Self.withRepetitionsLast(page) {
               try await take(try await puts.step(to: kv, replacing: stored[kv.key], leaseTTLs: leaseTTLs))
             }

@@ -70,10 +70,11 @@ extension Invocation {
     let isTakenAsDirectory = use == .reads && (expandsPatterns || console.result != nil)
     guard checksSlash, word.endsInUnquotedSlash, namesOneKey, !isTakenAsDirectory else { return nil }
     // A listing may also have keys, which --prefix would extend to their neighbours.
-    let flag = word.endsInListedDirectory ? "-r" : "--prefix"
+    var remedy = "add --prefix for the keys in the directory" + (word.endsBare ? ", or quote the name" : "")
+    if word.endsInListedDirectory { remedy = "add -r for the keys in the directory; `rm -r` deletes a listed key too" }
     return .badArguments(
       "no key is named \(word.shown), and \(command.name) would not apply to the keys in that directory",
-      remedy: "add \(flag) for the keys in the directory" + (word.endsBare ? ", or quote the name" : ""), at: word)
+      remedy: remedy, at: word)
   }
 
   private func hasPattern(at index: Int) -> Bool { KeyPattern(wholeKey: patternText(at: index)).hasWildcards }

@@ -19,7 +19,7 @@ extension Line {
   var mayPrecedePassword: Bool {
     guard words.indices.contains(where: { words[$0].bytes.elementsEqual("user".utf8) }) else { return false }
     guard let parsed = (try? command.get())?.layers.last else { return true }
-    return parsed.lacksPassword && !takesPasswordLine
+    return parsed.lacksPassword
   }
 
   /// True for `user add NAME --interactive=false`, and for any invalid line with that flag.

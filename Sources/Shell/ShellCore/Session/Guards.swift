@@ -188,7 +188,7 @@ package struct Guards {
     if parsed.flags[Scope.prefix], let word = words.first, word.endsInItem(of: .key) {
       throw .badArguments(
         "\(word.shown) is a listed key, and --prefix would extend \(command.name) to every name that begins with it",
-        remedy: "omit --prefix, or use -r for the keys in a directory", at: word)
+        remedy: "omit --prefix; `rm -r` deletes a listed key or directory", at: word)
     }
     for word in words + command.flags.filter({ $0.kind == .key }).compactMap(parsed.flags.word) {
       let isRelative =
