@@ -185,7 +185,7 @@ package struct Guards {
         "the variable is empty, so \(command.name) would apply to every key; nothing was changed",
         remedy: "check the `let` command or -v flag that sets the variable", at: word)
     }
-    if parsed.flags[Scope.prefix], let word = words.first, word.endsInItem(of: .key) {
+    if isRanged, let word = words.first, word.endsInItem(of: .key), parsed.flags[Scope.prefix] {
       throw .badArguments(
         "\(word.shown) is a listed key, and --prefix would extend \(command.name) to every name that begins with it",
         remedy: "omit --prefix; `rm -r` deletes a listed key or directory", at: word)
