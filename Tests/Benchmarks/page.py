@@ -30,11 +30,11 @@ Tests/Benchmarks/figures.py --etch .build/packages/bin/etch --etcd "$(.ci/newest
 ```"""
 
 METHOD = """\
-Failover is the median of {elections} rounds, on five members. The server's memory and `/livez` were measured once. Every other figure is
-the median of {rounds} rounds. `status` ran on three members with 1,000,000 keys. The programs alternate, and each round verifies
-that the work was done. Values are 100 bytes long unless the row says otherwise. Both servers sync every write to disk before
-they acknowledge it. The machine's speed varies over time, so compare etch only with the baseline beside it. `.ci/newest-etcd`
-needs Debian's suite forky, and fetches its newest etcd 3.5."""
+Failover is the median of {elections} rounds, on five members. The server's memory and `/livez` were measured once. Every
+other figure is the median of {rounds} rounds. `status` ran on three members with 1,000,000 keys. The programs alternate, and
+each round verifies that the work was done. Values are 100 bytes long unless the row says otherwise. Both servers sync every
+write to disk before they acknowledge it. The machine's speed varies over time, so compare etch only with the baseline beside
+it. `.ci/newest-etcd` needs Debian's suite forky, and fetches its newest etcd 3.5."""
 
 RATIOS = """\
 The ratio is etch's figure divided by the other. Lower is better, except for puts per second. The failover figure is for a leader

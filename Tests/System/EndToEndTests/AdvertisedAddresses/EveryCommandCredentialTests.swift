@@ -52,7 +52,9 @@ struct EveryCommandCredentialTests {
     let chosen = Self.knownVisitors.union(TestTier.sample(all.map(\.name), every: 20))
     let commands = all.filter { chosen.contains($0.name) }
     let lines = commands.flatMap { command in
-      let example = command.examples.first { $0.hasPrefix(command.name) }!.replacing("--total 200", with: "--total 2")
+      // `each` comes after a pipe.
+      let ownExample = command.examples.first { $0.hasPrefix(command.name) } ?? command.examples.last!
+      let example = ownExample.replacing("--total 200", with: "--total 2")
       let flags = command.flags.map(\.name)
       var texts = replacements[command.name] ?? [example]
       texts += ["cluster", "rolling"].filter(flags.contains).map { "\(example) --\($0)" }
