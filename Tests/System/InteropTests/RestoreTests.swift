@@ -122,7 +122,7 @@ import Testing
     let whole = try Data(contentsOf: URL(fileURLWithPath: path))
     var changed = whole
     changed[changed.count / 2] ^= 1
-    for (bytes, reason) in [(changed, "checksum does not match"), (whole.dropLast(32), "snapshot missing hash")] {
+    for (bytes, reason) in [(changed, "SHA-256 checksum"), (whole.dropLast(32), "snapshot missing hash")] {
       try Data(bytes).write(to: URL(fileURLWithPath: path))
       let restored = try await etch("snapshot", "restore", path, "--data-dir", folder.file("x"))
       #expect(restored.status == 1 && restored.errorText.contains(reason), "\(restored)")

@@ -20,10 +20,6 @@ extension LineReader {
       guard word.joinsCommands || word.isKeyword(";") || isForProgram || precedesCommand else { continue }
       let separator = word.endsInSemicolon ? ";" : word.text
       refusedOperator = word
-      if separator == "||", next.isKeyword("exit"), !isForProgram {
-        throw .badArguments(
-          "etch has no `||`", remedy: "omit `|| exit`, because a script already stops at the first error", at: word)
-      }
       // A line after a watch would never run.
       let mayBeSplit = !isForProgram || (precedesCommand && !parsed.effects.contains(.keepsRunning))
       throw .badArguments(
@@ -77,6 +73,9 @@ extension CommandTable.Parsed {
     let quoting = "if `\(separator)` is meant as text, quote it"
     // On its own line, the command after `||` would run after a success, and not after a failure.
     guard separator == "||" else { return "write each command on its own line; \(quoting)" }
+    if zip(words, words.dropFirst()).contains(where: { $0.isKeyword("||") && $1.isKeyword("exit") }) {
+      return "etch has no `||`: omit `|| exit`, because a script already stops at the first error"
+    }
     let alternative =
       if command.flags.contains(where: { $0.name == "exists-ok" }) {
         "to accept an existing name, add --exists-ok"

@@ -28,6 +28,7 @@ extension Runbook {
   /// True for a line without a command that follows a line which needs a password.
   package func mayBePassword(_ statement: Statement) -> Bool {
     guard mayPrecedePassword, let first = statement.words.first else { return false }
+    if first.looksLikeFlag, statement.words.count > 1 { return false }  // Flags may precede a command.
     guard case .own = LineKind(statement, session.table, session.settings, exported: session.script.exported) else {
       return false
     }
