@@ -2,6 +2,8 @@
 public struct Statement: Sendable, Equatable {
   public var words: [Word]
   public var isBackground: Bool
+  /// True for the command in a line that was written for Bash, whose quotes insert a variable without escapes.
+  package var isForBash = false
   /// The first line of the statement, counted from 1.
   public var line: Int
   /// The part from the first pipe or redirection on; nil if there is none.

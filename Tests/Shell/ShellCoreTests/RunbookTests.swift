@@ -193,6 +193,7 @@ struct RunbookTests {
     arguments: [
       ("let d = !echo a b\netcdctl put /k $d", "a b", true),
       (#"etcdctl put /k {"a": 1, "b": 2}"#, #"{"a": 1, "b": 2}"#, true),
+      (#"let q = echo 'a\"b'"# + "\n" + #"etcdctl put /k "{\"a\":\"$q\"}""#, #"{"a":"a\"b"}"#, false),
       ("let n = echo -Xmx2g\netcdctl put /k \"$n\"", "-Xmx2g", false),
       ("etch assert value(/k) = 1 and mod(/k) > 1", "1", false),
       ("etch txn if mod(/k) < 9 then put /k 'a b'; del /z", "a b", false),

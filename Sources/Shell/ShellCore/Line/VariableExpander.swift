@@ -40,7 +40,7 @@ package struct VariableExpander {
       guard variables.values[name] == nil else { continue }
       throw unsetError(name, in: word, isSecret: mayBeSecret(at: index, in: words), statement)
     }
-    try variables.replace(in: &word, references, keepingJSON: true)
+    try variables.replace(in: &word, references, keepingJSON: typed.template != nil || statement?.isForBash != true)
     return word
   }
 

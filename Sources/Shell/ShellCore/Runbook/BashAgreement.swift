@@ -229,7 +229,7 @@ struct BashAgreement {
     var escaped = plain
     let references = plain.references
     try? variables.replace(in: &plain, references, keepingJSON: false)
-    try? variables.replace(in: &escaped, references, keepingJSON: true)
+    try? variables.replace(in: &escaped, references, keepingJSON: word.template != nil)
     if escaped.bytes != plain.bytes { throw Difference(syntax: "a variable that needs escapes in JSON", word: word) }
     return plain
   }

@@ -39,6 +39,7 @@ package struct PastedCommand: Sendable {
       command = flagWords + command
     }
     statement = typed.replacingCommand(with: command)
+    statement.isForBash = true
 
     // The pipeline after `< FILE` is rebuilt from its words for the system shell, so restore their original quotes.
     let isComparison = command.last?.bytes.last == UInt8(ascii: ")")  // `mod(/a) < 3` reads no file.

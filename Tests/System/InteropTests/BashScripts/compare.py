@@ -142,6 +142,8 @@ def against_previous(stage, options, _, counts):
             counts["was refused, and now runs"] += 1
         elif stage.verdict(old, bash) == stage.verdict(new, bash) == "refused" and refused_line(old) < refused_line(new):
             counts["is refused for a later line"] += 1
+        elif stage.verdict(old, bash) == stage.verdict(new, bash) == "refused" and refused_line(old) == refused_line(new):
+            counts["is refused for the same line"] += 1
         elif new.status == old.status == bash.status and stage.verdict(new, bash) == "refused":
             counts["failed halfway, and now before its first line"] += 1
         else:
