@@ -306,6 +306,13 @@ struct ConfigFileTests {
     #expect(throws: (any Error).self) { try read(text) }
   }
 
+  @Test("--initial-cluster can span several lines", arguments: [">-", ">", "|", ""])
+  func longCluster(_ style: String) throws {
+    let (values, _) = try read("initial-cluster: \(style)\n  a=http://a:1,\n  b=http://b:1\nname: b")
+    #expect(try InitialCluster(values.uncheckedSettings.initialCluster).initialMembers.map(\.name) == ["a", "b"])
+    #expect(values["name"] == "b")
+  }
+
   @Test("Anchors, aliases and merge keys are read")
   func anchors() throws {
     let (values, unknown) = try read(
