@@ -8,8 +8,11 @@ extension Raft {
       return acknowledge(upTo: log.committed, to: message.from)
     }
     if let lastMatch = log.append(message.entries, after: message.index, term: message.logTerm) {
+      // The leader expects no response if it only announces a commit. Should the message have been a probe, the leader
+      // repeats it after the next heartbeat, and the commit index is then no longer new.
+      let onlyAnnouncesCommit = message.entries.isEmpty && message.commit == lastMatch && lastMatch > log.committed
       log.commit(to: min(message.commit, lastMatch))
-      acknowledge(upTo: lastMatch, to: message.from)
+      if !onlyAnnouncesCommit { acknowledge(upTo: lastMatch, to: message.from) }
     } else {
       let hint = log.lastPossibleMatch(at: message.index, term: message.logTerm)
       sendAfterWrite(.msgAppResp, to: message.from) {

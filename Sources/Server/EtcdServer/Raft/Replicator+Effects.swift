@@ -1,11 +1,17 @@
 import EtcdAPI
 import EtcdState
 import Logging
+import Platform
 import Raft
 import Replication
 
 /// Carries out the replica's effects, in their order.
 extension Replicator.Worker {
+  private typealias Committed = Replica<Proposal, Replicator.Reader>.Committed
+
+  /// The most entries, and bytes in them, that a thread which must not wait decodes to see whether it can apply them.
+  private static let quickApplyLimit = (count: 16, bytes: 16 << 10)
+
   private var metrics: NodeMetrics { stateMachine.metrics }
   private var logger: Logger { stateMachine.logger }
 
@@ -13,6 +19,11 @@ extension Replicator.Worker {
   /// - Parameter mayWait: whether the thread may block on the disk. If not, an effect that needs the disk is postponed.
   mutating func performEffects(mayWait: Bool) {
     while failure == nil, let effect = postponed.take() ?? replica.next() {
+      if !mayWait, case .apply(let committed) = effect, let entries = decodeIfQuick(committed) {
+        // Applying here saves a thread switch. The next tick starts a checkpoint, if one is due.
+        apply(entries, from: committed)
+        continue
+      }
       if (!mayWait && effect.mayNeedDisk) || isTooLongForEventLoop(effect) {
         postponed = effect
         return
@@ -138,12 +149,10 @@ extension Replicator.Worker {
   mutating func tick() {
     do throws(EtcdError) {
       try checkDirectory()
-      if isIdle {
-        try writeCommitIndex()
-        // Call this even when idle: a checkpoint may be due by time, or a finished one may have to be recorded in the
-        // log, without which etcd ignores it.
-        checkpointIfDue()
-      }
+      if isIdle { try writeCommitIndex() }
+      // Call this even when idle: a checkpoint may be due by time, or a finished one may have to be recorded in the
+      // log, without which etcd ignores it.
+      checkpointIfDue()
       isIdle = true
       replica.tick()
     } catch {
@@ -199,8 +208,32 @@ extension Replicator.Worker {
     logger.info("applied snapshot", metadata: ["incoming-leader-snapshot-index": "\(metadata.index)"])
   }
 
-  private mutating func apply(_ committed: [Replica<Proposal, Replicator.Reader>.Committed]) throws(EtcdError) {
-    let begun = stateMachine.now
+  private mutating func apply(_ committed: [Committed]) throws(EtcdError) {
+    let entries = try decode(committed, hashingPasswordsWith: stateMachine.credentials.hash)
+    if entries.contains(where: \.announcesDowngrade) {
+      logger.warning("ignoring a cluster downgrade request, because this member does not support downgrades")
+    }
+    // Persist the commit index before a membership change. Otherwise, after a restart, the change would have to be
+    // committed again by the old members, and a removed member no longer votes.
+    if entries.contains(where: \.isMembershipChange) { try writeCommitIndex() }
+    apply(entries, from: committed)
+    checkpointIfDue()
+  }
+
+  /// The entries, if they are a few short writes of keys, which need no disk. Otherwise nil.
+  private func decodeIfQuick(_ committed: [Committed]) -> [AppliedEntry]? {
+    // A transaction can be nested too deeply for a small stack, and hashing a password takes long.
+    guard ThreadStack.isDefaultLarge, committed.count <= Self.quickApplyLimit.count,
+      committed.reduce(0, { $0 + $1.entry.data.count }) <= Self.quickApplyLimit.bytes,
+      let entries = try? decode(committed, hashingPasswordsWith: { _ throws(EtcdError) in throw .cancelled }),
+      entries.allSatisfy(\.writesKeys), !stateMachine.takesLong(entries.lazy.map(\.command))
+    else { return nil }
+    return entries
+  }
+
+  private func decode(
+    _ committed: [Committed], hashingPasswordsWith hash: (String) throws(EtcdError) -> [UInt8]
+  ) throws(EtcdError) -> [AppliedEntry] {
     var entries: [AppliedEntry] = []
     entries.reserveCapacity(committed.count)
     for item in committed {
@@ -210,16 +243,15 @@ extension Replicator.Worker {
       } else if stateMachine.configuration.dropsV2Keys, item.entry.isClientWriteToV2Store {
         entries.append(AppliedEntry(position: position))
       } else {
-        let entry = try AppliedEntry(item.entry, hashingPasswordsWith: stateMachine.credentials.hash)
-        if entry.announcesDowngrade {
-          logger.warning("ignoring a cluster downgrade request, because this member does not support downgrades")
-        }
-        entries.append(entry)
+        entries.append(try AppliedEntry(item.entry, hashingPasswordsWith: hash))
       }
     }
-    // Persist the commit index before a membership change. Otherwise, after a restart, the change would have to be
-    // committed again by the old members, and a removed member no longer votes.
-    if entries.contains(where: \.isMembershipChange) { try writeCommitIndex() }
+    return entries
+  }
+
+  /// Applies the decoded entries, and completes their proposals.
+  private mutating func apply(_ entries: [AppliedEntry], from committed: [Committed]) {
+    let begun = stateMachine.now
     var remaining = entries[...]
     while !remaining.isEmpty {
       // End each batch at a membership change, which Raft must see before the next entry is applied, or at a lease
@@ -237,7 +269,6 @@ extension Replicator.Worker {
       }
     }
     metrics.commitTime.observe(stateMachine.now - begun)
-    checkpointIfDue()
   }
 
   private func checkpointIfDue() {

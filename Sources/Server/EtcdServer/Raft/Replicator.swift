@@ -233,10 +233,13 @@ final class Replicator: Sendable {
       if mustDrain { inbox.isDraining = true }
       return (result, mustDrain, inbox.mayAvoidDisk)
     }
-    guard mustDrain else { return result }
-    if mayAvoidDisk, runtime.runOnCallersLoop({ self.handleOnEventLoop() }) { return result }
-    runtime.run(on: .commit) { self.drain() }
+    if mustDrain { scheduleBatch(mayAvoidDisk: mayAvoidDisk) }
     return result
+  }
+
+  private func scheduleBatch(mayAvoidDisk: Bool) {
+    if mayAvoidDisk, runtime.runOnCallersLoop({ self.handleOnEventLoop() }) { return }
+    runtime.run(on: .commit) { self.drain() }
   }
 
   /// Handles one batch as far as it needs no disk, and leaves the rest to the replication thread.
@@ -263,8 +266,8 @@ final class Replicator: Sendable {
       guard isDone else { return resumePostponed() }
       // If this is another task's thread, such as an event loop, give it back between batches. `isDraining` stays set,
       // so that no other thread begins a batch.
-      if runtime.commitMustYield, inbox.withLock({ !$0.isEmpty }) {
-        return runtime.run(on: .commit) { self.drain() }
+      if runtime.commitMustYield, let mayAvoidDisk = inbox.withLock({ $0.isEmpty ? nil : $0.mayAvoidDisk }) {
+        return scheduleBatch(mayAvoidDisk: mayAvoidDisk)
       }
     }
   }

@@ -19,6 +19,13 @@ package struct AppliedEntry: Sendable {
 
   var isMembershipChange: Bool { if case .membership? = command { true } else { false } }
   var isLeaseGrant: Bool { if case .leaseGrant? = command { true } else { false } }
+
+  var writesKeys: Bool {
+    switch command {
+    case .put?, .deleteRange?, .txn?: true
+    default: false
+    }
+  }
 }
 
 extension AppliedEntry {
