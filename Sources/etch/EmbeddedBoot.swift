@@ -49,7 +49,16 @@ struct EmbeddedBoot {
       return try await startSingleNode(in: folder)
     case .empty: return try await startSingleNode(in: nil)
     // A node can later grow into a cluster only if it has no client URLs, because connections can't be moved there.
-    case .growing: return try await ports.urlsOfSingleNode().isEmpty ? startGrowingNode() : startSingleNode(in: nil)
+    case .growing:
+      guard try ports.urlsOfSingleNode().isEmpty else { return try await startSingleNode(in: nil) }
+      return try startGrowingNode(ports.nodeConfiguration)
+    case .deferredCluster:
+      guard try ports.urls(ofNode: 0).isEmpty else { return try await startCluster(of: 1, in: nil) }
+      let member = EmbeddedCluster.member(numbered: 1)
+      var configuration = ports.nodeConfiguration
+      configuration.name = member.name
+      configuration.peerURLs = member.peerURLs
+      return try startGrowingNode(configuration)
     case .copy(let source, let folder, let count):
       if let options = source.replay { return try await replay(options, onto: source, in: folder, nodeCount: count) }
       let backup: Backup
@@ -110,8 +119,8 @@ struct EmbeddedBoot {
   }
 
   /// Starts a standalone in-memory node that can later become the first member of a cluster.
-  private func startGrowingNode() throws -> LocalNodes.Node {
-    let growing = GrowingNode(try EtcdNode.boot(ports.nodeConfiguration.embedded(in: nil, clientURLs: [])))
+  private func startGrowingNode(_ configuration: NodeConfiguration) throws -> LocalNodes.Node {
+    let growing = GrowingNode(try EtcdNode.boot(configuration.embedded(in: nil, clientURLs: [])))
     keepUntilExit(growing)
     var node = LocalNodes.Node(growing)
     node.growIntoCluster = {

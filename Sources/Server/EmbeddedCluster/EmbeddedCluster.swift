@@ -67,6 +67,9 @@ public final class EmbeddedCluster: Sendable {
     try ClusterDirectory(path: folder, disk: PosixDisk()).names() != nil
   }
 
+  /// A member of a new cluster, counted from 1.
+  public static func member(numbered number: Int) -> InitialMember { InitialMember(named: "node-\(number)") }
+
   /// Creates a cluster, or starts the nodes of the one in the directory.
   public static func boot(_ configuration: Configuration) async throws(EtcdError) -> EmbeddedCluster {
     var configuration = configuration
@@ -86,7 +89,7 @@ public final class EmbeddedCluster: Sendable {
     }
     let members =
       existingNames?.map(InitialMember.init(named:)) ?? configuration.initialMembers
-      ?? (1...configuration.nodeCount).map { InitialMember(named: "node-\($0)") }
+      ?? (1...configuration.nodeCount).map(member(numbered:))
     let names = members.map(\.name)
     // Refuse invalid settings before creating anything.
     for number in names.indices { _ = try configuration.listenURLs(number) }

@@ -43,6 +43,7 @@ extension Shell {
     node.seedDidRun = local.seedDidRun
     node.lab = local.lab
     node.growIntoCluster = local.growIntoCluster
+    if case .deferredCluster = start { node.growsOnDemand = true }
     node.monitor = local.monitor
     node.writerOfRevision = local.writerOfRevision
     node.dataDirectory = dataDirectory

@@ -201,6 +201,9 @@ public struct Shell: Sendable {
     case .remote: return try launch.connection.open(console)
     case .memory: return try await boot(.growing, "memory", &launch, console)
     case .durable(let directory): return try await boot(.directory(directory), directory, &launch, console)
+    // The prompt shows the cluster's state, and a program may use its lab socket, so both need it from the start.
+    case .cluster(1, nil) where !launch.opensPrompt && launch.followUp == nil:
+      return try await boot(.deferredCluster, "memory", &launch, console)
     case .cluster(let count, let directory):
       return try await boot(.cluster(nodeCount: count, directory: directory), directory ?? "memory", &launch, console)
     case .copy(let snapshot, let directory):

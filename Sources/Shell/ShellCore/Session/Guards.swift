@@ -111,7 +111,7 @@ package struct Guards {
       throw ShellError(
         "\(command.name) needs a remote cluster, but this session uses an embedded node",
         remedy: "connect to a cluster with `connect ENDPOINTS`", status: ExitStatus.unsupported)
-    case .lab where node.lab == nil && node.labSocket == nil:
+    case .lab where node.lab == nil && node.labSocket == nil && !node.growsOnDemand:
       let message =
         "\(command.name) needs an embedded cluster; this is \(node.isEmbedded ? "a single node" : node.name)"
       if session.parentHasSingleNode {

@@ -11,6 +11,8 @@ public struct LocalNodes: Sendable {
     case empty
     /// Like `empty`, but the node can become a cluster later, unless it listens for other clients.
     case growing
+    /// A cluster of one in memory. It runs as a standalone node, which is faster, until a command needs the cluster.
+    case deferredCluster
     /// The data in this directory, which is created if necessary.
     case directory(String)
     /// A copy of a backup, kept in memory or in a new directory. If `nodeCount` is set, it starts a cluster.
@@ -20,7 +22,7 @@ public struct LocalNodes: Sendable {
 
     package var directory: String? {
       switch self {
-      case .empty, .growing: nil
+      case .empty, .growing, .deferredCluster: nil
       case .directory(let directory): directory
       case .copy(_, let directory, _), .cluster(_, let directory): directory
       }
@@ -32,6 +34,7 @@ public struct LocalNodes: Sendable {
     package var nodeCount: Int? {
       switch self {
       case .empty, .growing, .directory: nil
+      case .deferredCluster: 1
       case .copy(_, _, let count): count
       case .cluster(let count, _): count
       }

@@ -44,6 +44,9 @@ extension Session {
     let isCaptured = output?.result != nil  // `let` stores the output.
     try guards.admit(parsed, effects, isCaptured: isCaptured)
     if parsed.usesNode {
+      if parsed.command.concernsMembers || effects.contains(.judgesHealth), node.growsOnDemand {
+        try await growIntoCluster()
+      }
       try guards.checkIsIntendedNode(for: parsed)
       let mayBeBackup = effects.contains(.readsKeys) && parsed.redirection != nil  // `get --prefix / > FILE`
       if !effects.isDisjoint(with: .needsExistingData) || mayBeBackup {

@@ -40,6 +40,8 @@ package final class Session: Sendable {
     package var lab: (any Lab)?
     /// Converts the node into a one-member cluster, to which ``etcd`` is then redirected. Nil if that is unsupported.
     package var growIntoCluster: (@Sendable () async throws -> any Lab)?
+    /// True if the user has asked for a cluster, so that the node grows before any command that could tell it from one.
+    package var growsOnDemand = false
     /// Reports the calls of an embedded node's other clients; nil if it accepts none.
     package var monitor: CallMonitor?
     /// The user who wrote a revision, which only a replayed WAL can tell.
@@ -125,6 +127,8 @@ package final class Session: Sendable {
   private let connector: @Sendable (Connection) throws -> Node
   private let findContext: ContextFinder
   private let state: Mutex<State>
+  /// Lets one task at a time turn the node into a cluster, since a background job may need that too.
+  private let growth = Turnstile(())
 
   /// Returns the connection that a context names, with its password.
   package typealias ContextFinder = @Sendable (Word, Session) async throws -> Connection
@@ -355,7 +359,7 @@ package final class Session: Sendable {
 
   /// Turns the standalone node into a one-member cluster. Background jobs keep running. A failure changes nothing.
   package func growIntoCluster() async throws {
-    guard let lab = try await node.growIntoCluster?() else { return }
+    guard let lab = try await growth.withTurn({ _ in try await node.growIntoCluster?() }) else { return }
     let observer = state.withLock { state in
       state.node.growIntoCluster = nil
       state.node.lab = lab

@@ -97,6 +97,14 @@ package final class Command: Sendable {
     }
   }
 
+  /// True if the command can show or change the members, and not only their data.
+  var concernsMembers: Bool {
+    switch group {
+    case .members, .health, .lab, .maintenance: true
+    case .keys, .navigation, .revisions, .watches, .leases, .locks, .auth, .session, .v2: false
+    }
+  }
+
   /// Where a command can run.
   package enum Place: Sendable {
     case anywhere
