@@ -28,6 +28,7 @@ package struct FieldChange {
 
   /// Returns the fields that differ, ignoring the order of members. A map must not have the same key twice.
   package static func all(from old: Document?, to new: Document?, at path: [Step] = []) -> [FieldChange] {
+    if let old, let new, old.isWrittenLike(new) { return [] }
     if let old = old?.members, let new = new?.members {
       return diffByName(from: old.map { ($0.key, $0.value) }, to: new.map { ($0.key, $0.value) }) {
         path + [.member($0)]
@@ -84,7 +85,8 @@ package struct FieldChange {
       switch step {
       case .member(let member):
         let isPlain = !member.isEmpty && !member.contains(where: ". [\"".contains)
-        name += (name.isEmpty ? "" : ".") + (isPlain ? member : GoValue.readableJSON(member))
+        if !name.isEmpty { name += "." }
+        name += isPlain ? member : GoValue.readableJSON(member)
       case .item(let item): name += "[\(item)]"
       }
     }
@@ -92,6 +94,18 @@ package struct FieldChange {
 }
 
 extension Document {
+  /// True if both have the same content, order and quoting. This is much cheaper than comparing their ``identity``.
+  fileprivate func isWrittenLike(_ other: Document) -> Bool {
+    switch (content, other.content) {
+    case (.plain(let one), .plain(let other)): one.utf8.elementsEqual(other.utf8)
+    case (.text(let one), .text(let other)): one == other
+    case (.list(let one), .list(let other)): one.elementsEqual(other) { $0.isWrittenLike($1) }
+    case (.map(let one), .map(let other)):
+      one.elementsEqual(other) { $0.key == $1.key && $0.value.isWrittenLike($1.value) }
+    default: false
+    }
+  }
+
   /// A canonical encoding for comparing documents: a type tag, length and content. Numbers keep their spelling.
   package var identity: [UInt8] {
     func framed(_ typeTag: UInt8, _ bytes: [UInt8]) -> [UInt8] { [typeTag] + "\(bytes.count):".utf8 + bytes }

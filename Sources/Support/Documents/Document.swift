@@ -114,7 +114,7 @@ package struct Document: Sendable {
 
   /// The first member that repeats a name in its map; nil if there is none. Nested maps are searched too.
   package var repeatedMember: Member? {
-    var seen: Set<[UInt8]> = []
+    var seen = Set<[UInt8]>(minimumCapacity: members?.count ?? 0)
     for member in members ?? [] {
       if !seen.insert(member.key).inserted { return member }
       if let inner = member.value.repeatedMember { return inner }

@@ -1,4 +1,6 @@
+import Documents
 import Foundation
+import StoredValues
 import TestSupport
 import Testing
 
@@ -34,6 +36,26 @@ struct SecretShortcutTests {
         #expect(Secrets.evidence(inText: bytes, kind) == Secrets.evidence(examiningText: bytes, kind), "\(value)")
         if Secrets.isPlainlyHarmless(bytes) { harmlessCount += 1 }
         if full != .none { secretCount += 1 }
+      }
+    }
+    #expect(harmlessCount > 500 && secretCount > 500)
+  }
+
+  /// The full check takes the shortcut for the parts of a document, so each part is compared in turn.
+  @Test func partsOfDocuments() {
+    var random = SeededGenerator(seed: TestSeed.make())
+    var (harmlessCount, secretCount) = (0, 0)
+    func mask(_ secret: Document, _ evidence: SecretEvidence) -> Document { .plain("\(evidence)") }
+    for _ in 0..<TestTier.count(everyday: 3000, merge: 20_000) {
+      let name = Bool.random(using: &random) ? [] : Array(text(using: &random).utf8)
+      let label = Document.text(text(using: &random).utf8)
+      let scalar = Document.plain(text(using: &random))
+      let labelled = Document.map([.init("name".utf8, label), .init("value".utf8, scalar)])
+      for document in [scalar, labelled, .list([label, scalar]), .map([.init(text(using: &random).utf8, scalar)])] {
+        let full = Secrets.replacingSecrets(examining: document, named: name, by: mask)
+        #expect(Secrets.replacingSecrets(in: document, named: name, by: mask).identity == full.identity, "\(document)")
+        if Secrets.isPlainlyHarmless(document) { harmlessCount += 1 }
+        if full.identity != document.identity { secretCount += 1 }
       }
     }
     #expect(harmlessCount > 500 && secretCount > 500)

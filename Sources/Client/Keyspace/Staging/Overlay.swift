@@ -46,11 +46,16 @@ struct Overlay: Sendable {
 
   /// Fetches keys as they were at the start.
   mutating func load(_ wanted: some Sequence<Data>) async throws(EtcdError) {
-    let missing = KeySet(keys: wanted.filter { stored[$0] == nil }).sortedKeys
-    for batch in missing.chunks(of: 1000) {
+    for batch in unloadedKeys(among: wanted).chunks(of: 1000) {
       let found = try await base.pairs(of: batch, at: start)
       for key in batch { stored[key] = .some(found[key]) }
     }
+  }
+
+  /// Not inlined, because the async caller would keep a reference to `stored`, and then copy it for each load.
+  @inline(never)
+  private func unloadedKeys(among wanted: some Sequence<Data>) -> [Data] {
+    KeySet(keys: wanted.filter { stored[$0] == nil }).sortedKeys
   }
 
   /// The state of a key with the overlay's writes up to `revision` applied. The key must have been loaded.
@@ -66,7 +71,7 @@ struct Overlay: Sendable {
   mutating func pairs(in range: KeyRange) async throws(EtcdError) -> [KeyValue] {
     var candidates = [range.key]
     if range.isSingleKey {
-      try await load(candidates)
+      if stored[range.key] == nil { try await load(candidates) }
     } else {
       let writtenKeys = keys[range]
       candidates = writtenKeys

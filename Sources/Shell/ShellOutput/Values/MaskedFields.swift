@@ -25,7 +25,7 @@ package struct MaskedFields {
     self.insertedSecrets = inserted
     passwords = FoundPasswords(known: inserted.filter { !$0.isEmpty })
     let comments = [old, new].compactMap { value in
-      value?.split(separator: UInt8(ascii: "\n")).filter { $0.trimmed.first == UInt8(ascii: "#") }
+      value.map(Array.init)?.split(separator: UInt8(ascii: "\n")).filter { $0.trimmed.first == UInt8(ascii: "#") }
     }
     areCommentsChanged = comments.first != comments.last
     if !insertedSecrets.isEmpty {

@@ -44,6 +44,13 @@ extension Secrets {
   static func replacingSecrets(
     in document: Document, named name: [UInt8], by replacement: (Document, SecretEvidence) -> Document
   ) -> Document {
+    if !SecretName.maySuggestSecret(name[...]), isPlainlyHarmless(document) { return document }
+    return replacingSecrets(examining: document, named: name, by: replacement)
+  }
+
+  static func replacingSecrets(
+    examining document: Document, named name: [UInt8], by replacement: (Document, SecretEvidence) -> Document
+  ) -> Document {
     // In `["--password", "x"]` and `{"name": "DB_PASSWORD", "value": "x"}`, one text labels another.
     func path(labelledBy labels: [Document]) -> [UInt8] {
       labels.compactMap(\.bytes).first(where: isSecretName).map { name + "/".utf8 + $0 } ?? name
@@ -77,7 +84,7 @@ extension Secrets {
   static func hasSecretInName(_ document: Document) -> Bool {
     guard let members = document.members else { return (document.items ?? []).contains(where: hasSecretInName) }
     let hasSplitValue = zip(members, members.dropFirst()).contains { before, member in
-      member.value.meaning == .null && member.value.bytes == [] && before.place?.line == member.place?.line
+      if case .plain("") = member.value.content { before.place?.line == member.place?.line } else { false }
     }
     return hasSplitValue
       || members.contains { member in
@@ -88,6 +95,7 @@ extension Secrets {
   /// True if the field's name looks random. A camel-case name such as `oauth2ClientId` is exempt if it resembles words:
   /// at most two digits, some capitals but no more than a quarter of its length, and vowels for at least a quarter.
   private static func hasGeneratedName(_ member: Document.Member) -> Bool {
+    guard member.key.count >= shortestToken else { return false }
     let name = member.name
     guard hasGeneratedToken(name[...]) else { return false }
     let quarter = name.count / 4

@@ -94,11 +94,11 @@ package enum Secrets {
   }
 
   private static func isCredential(_ value: Data, named name: some Collection<UInt8>) -> Bool {
-    let isDocument =
-      value.count > sizeLimit || value.trimmed.contains(UInt8(ascii: "\n")) || StructuredValue(value) != nil
-    if isDocument, !isSecretName(name) { return false }
+    // A document is a credential only by its name. Parsing comes last, because it costs the most.
+    let hasSecretName = isSecretName(name)
+    if !hasSecretName, value.count > sizeLimit || Array(value).trimmed.contains(UInt8(ascii: "\n")) { return false }
     let found = evidence(for: value, named: name)
-    guard found >= .content else { return false }
+    guard found >= .content, hasSecretName || StructuredValue(value) == nil else { return false }
     let text = String(decoding: value, as: UTF8.self)
     // A user name without a password, as in `ssh://git@host`, is not a credential.
     if found == .content {
