@@ -99,7 +99,8 @@ private struct Scanner {
     guard end < line.count else { return nil }
     position = end + 1
     if isPlain { return .plain(UnsafeRawBufferPointer(rebasing: line[start..<end])) }
-    return (try? Document(json: Array(line[start - 1...end])))?.bytes.map { .decoded($0) }
+    let quoted = Array(UnsafeRawBufferPointer(rebasing: line[start - 1...end]))
+    return (try? Document(json: quoted))?.bytes.map { .decoded($0) }
   }
 
   /// True if all eight bytes are ASCII, and none is below 0x20, a quote or a backslash. XOR turns quotes and

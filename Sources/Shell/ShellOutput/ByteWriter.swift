@@ -17,6 +17,14 @@ public struct ByteWriter: Sendable {
     var text = text
     text.withUTF8 { bytes.append(contentsOf: $0) }
   }
+  /// Like ``TerminalStyle/paint(_:_:)``, but without building a string.
+  mutating func text(_ piece: Substring, painted sgr: String) {
+    let isPainted = !piece.isEmpty && !sgr.isEmpty
+    if isPainted { text(TerminalStyle.start(sgr)) }
+    var piece = piece
+    piece.withUTF8 { bytes.append(contentsOf: $0) }
+    if isPainted { text(TerminalStyle.reset) }
+  }
   public mutating func newline() { bytes.append(UInt8(ascii: "\n")) }
   mutating func line(_ text: String) {
     self.text(text)

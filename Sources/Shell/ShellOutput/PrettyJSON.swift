@@ -28,7 +28,7 @@ public struct PrettyJSON {
 
   public static func layOut(_ data: Data, longerThan columns: Int) -> String? {
     guard data.count > columns, data.first == UInt8(ascii: "{") || data.first == UInt8(ascii: "["),
-      !data.dropLast().contains(UInt8(ascii: "\n"))
+      !data.withUnsafeBytes({ $0.dropLast().contains(UInt8(ascii: "\n")) })
     else { return nil }
     return text(of: data, spacing: .lines)
   }

@@ -16,8 +16,11 @@ public struct TerminalStyle: Sendable, Equatable {
   }
 
   public func paint(_ text: String, _ sgr: String) -> String {
-    color && !text.isEmpty && !sgr.isEmpty ? "\u{1b}[\(sgr)m\(text)\u{1b}[m" : text
+    color && !text.isEmpty && !sgr.isEmpty ? Self.start(sgr) + text + Self.reset : text
   }
+
+  static func start(_ sgr: String) -> String { "\u{1b}[" + sgr + "m" }
+  static let reset = "\u{1b}[m"
 
   package func paint(_ type: Event.EventType) -> String { paint(type.name, type == .delete ? Self.bad : Self.good) }
 

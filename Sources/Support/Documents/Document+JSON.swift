@@ -41,6 +41,12 @@ extension Document {
   ///
   /// - Parameter quote: encodes a string as a JSON literal.
   package func json(quote: (String) -> String = GoValue.readableJSON) throws(Flaw) -> String {
+    var text = ""
+    try appendJSON(to: &text, quote: quote)
+    return text
+  }
+
+  private func appendJSON(to text: inout String, quote: (String) -> String) throws(Flaw) {
     func string(_ bytes: [UInt8]) throws(Flaw) -> String {
       guard let text = String(validating: bytes, as: UTF8.self) else {
         throw Flaw("JSON has no form for bytes that are not UTF-8", at: place)
@@ -50,17 +56,26 @@ extension Document {
     switch content {
     case .plain(let word):
       switch try? JSONScanner.singleValue(Array(word.utf8)[...]) {
-      case .null?, .bool?, .number?: return word
-      default: return quote(word)
+      case .null?, .bool?, .number?: text += word
+      default: text += quote(word)
       }
-    case .text(let bytes): return try string(bytes)
+    case .text(let bytes): text += try string(bytes)
     case .list(let items):
-      return "[" + (try items.map { item throws(Flaw) in try item.json(quote: quote) }).joined(separator: ",") + "]"
-    case .map(let members):
-      let parts = try members.map { member throws(Flaw) in
-        try string(member.key) + ":" + member.value.json(quote: quote)
+      text += "["
+      for (index, item) in items.enumerated() {
+        if index > 0 { text += "," }
+        try item.appendJSON(to: &text, quote: quote)
       }
-      return "{" + parts.joined(separator: ",") + "}"
+      text += "]"
+    case .map(let members):
+      text += "{"
+      for (index, member) in members.enumerated() {
+        if index > 0 { text += "," }
+        text += try string(member.key)
+        text += ":"
+        try member.value.appendJSON(to: &text, quote: quote)
+      }
+      text += "}"
     }
   }
 }

@@ -50,20 +50,27 @@ extension GoValue {
   public static func readableJSON(_ text: String) -> String { json(text, escapesHTML: false) }
 
   private static func json(_ text: String, escapesHTML: Bool) -> String {
-    var result = "\""
+    var result: [UInt8] = []
+    result.reserveCapacity(text.utf8.count + 16)
+    result.append(UInt8(ascii: "\""))
+    func escape(_ letter: Unicode.Scalar) {
+      result.append(UInt8(ascii: "\\"))
+      result.append(UInt8(ascii: letter))
+    }
     for scalar in text.unicodeScalars {
       switch scalar {
-      case "\"": result += "\\\""
-      case "\\": result += "\\\\"
-      case "\n": result += "\\n"
-      case "\r": result += "\\r"
-      case "\t": result += "\\t"
+      case "\"", "\\": escape(scalar)
+      case "\n": escape("n")
+      case "\r": escape("r")
+      case "\t": escape("t")
       case "<", ">", "&", "\u{2028}", "\u{2029}":
-        result += escapesHTML ? "\\u" + scalar.value.hexadecimal(digits: 4) : String(scalar)
-      case "\0"..<" ": result += "\\u" + scalar.value.hexadecimal(digits: 4)
-      default: result.unicodeScalars.append(scalar)
+        result += (escapesHTML ? "\\u" + scalar.value.hexadecimal(digits: 4) : String(scalar)).utf8
+      case "\0"..<" ": result += ("\\u" + scalar.value.hexadecimal(digits: 4)).utf8
+      case " "..."\u{7f}": result.append(UInt8(ascii: scalar))
+      default: result += scalar.utf8
       }
     }
-    return result + "\""
+    result.append(UInt8(ascii: "\""))
+    return String(decoding: result, as: UTF8.self)
   }
 }

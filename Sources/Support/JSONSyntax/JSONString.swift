@@ -4,7 +4,9 @@ extension ArraySlice<UInt8> {
   /// - Parameter unpairedSurrogate: the replacement for an unpaired UTF-16 surrogate. The default is U+FFFD.
   package func unescaped(unpairedSurrogate: [UInt8] = [0xef, 0xbf, 0xbd]) -> ArraySlice<UInt8> {
     guard var index = firstIndex(of: UInt8(ascii: "\\")) else { return self }
-    var text = Array(self[startIndex..<index])
+    var text: [UInt8] = []
+    text.reserveCapacity(count)
+    text += self[..<index]
     while index < endIndex {
       guard self[index] == UInt8(ascii: "\\") else {
         text.append(self[index])

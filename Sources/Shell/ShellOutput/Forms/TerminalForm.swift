@@ -87,7 +87,8 @@ struct TerminalForm: KeyLines {
     guard style.decodes else { return out.line(Quoting.pastable(kv.value, keepsLines: true)) }
     guard style.color else { return out.line(readable(kv.value).escapingControls) }
     for line in ColoredValue(kv.value).lines {
-      out.line(line.map { style.paint(String($0), $1) }.joined())
+      for (text, color) in line { out.text(text, painted: color) }
+      out.newline()
     }
   }
 

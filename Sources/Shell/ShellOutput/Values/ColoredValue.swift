@@ -15,7 +15,7 @@ package struct ColoredValue {
 
   package init(_ value: Data) {
     let shown = readable(value).escapingControls
-    let lines = shown.split(separator: "\n", omittingEmptySubsequences: false)
+    let lines = shown.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map(Substring.init)
     let isBinary = shown.hasPrefix("$'")  // `readable` quotes binary values as $'…'.
     switch isBinary ? nil : StructuredValue(value) {
     case .json: self.lines = lines.map(Self.json)
@@ -24,16 +24,22 @@ package struct ColoredValue {
     }
   }
 
+  /// Works on bytes, because splitting into characters would take most of the time of a large `get`.
   private static func json(_ line: Substring) -> Line {
     var pieces = Line()
-    var rest = line
+    var rest = line.utf8
     while let first = rest.first {
       // Take a string, a run of punctuation, or a run of other characters, such as a number.
-      let isPunctuation = " \t{}[],:".contains(first)
-      let piece = first == "\"" ? quoted(rest) : rest.prefix { " \t{}[],:".contains($0) == isPunctuation && $0 != "\"" }
-      rest = rest[piece.endIndex...]
-      let isName = rest.first { $0 != " " } == ":"
-      if first == "\"" {
+      let isString = first == UInt8(ascii: "\"")
+      let isPunctuation = first.isJSONPunctuation
+      let end =
+        isString
+        ? endOfQuoted(rest)
+        : rest.firstIndex { $0.isJSONPunctuation != isPunctuation || $0 == UInt8(ascii: "\"") } ?? rest.endIndex
+      let piece = Substring(rest[..<end])
+      rest = rest[end...]
+      if isString {
+        let isName = rest.first { $0 != UInt8(ascii: " ") } == UInt8(ascii: ":")
         pieces.append((piece, isName ? nameColor : textColor))
       } else {
         pieces.append((piece, isPunctuation ? "" : scalarColor))
@@ -42,20 +48,21 @@ package struct ColoredValue {
     return pieces
   }
 
-  /// The string in double quotes that the text begins with.
-  private static func quoted(_ text: Substring) -> Substring {
+  /// The end of the string in double quotes that the text begins with.
+  private static func endOfQuoted(_ text: Substring.UTF8View) -> Substring.Index {
     var isEscaped = true  // Skips the opening quote.
-    for index in text.indices {
-      if text[index] == "\"", !isEscaped { return text[...index] }
-      isEscaped = text[index] == "\\" && !isEscaped
+    let closingQuote = text.firstIndex { byte in
+      if byte == UInt8(ascii: "\""), !isEscaped { return true }
+      isEscaped = byte == UInt8(ascii: "\\") && !isEscaped
+      return false
     }
-    return text
+    return closingQuote.map(text.index(after:)) ?? text.endIndex
   }
 
   /// The colon in `key: value` or `key:`. Nil if the text begins with a single-quoted string or a flow collection.
   private static func colonAfterKey(in text: Substring) -> Substring.Index? {
     guard let first = text.first, !"'{[".contains(first) else { return nil }
-    let afterQuotes = first == "\"" ? text[quoted(text).endIndex...] : text
+    let afterQuotes = first == "\"" ? text[endOfQuoted(text.utf8)...] : text
     if let separator = afterQuotes.firstRange(of: ": ") { return separator.lowerBound }
     return afterQuotes.last == ":" ? text.index(before: text.endIndex) : nil
   }
@@ -81,6 +88,15 @@ package struct ColoredValue {
       if beginsBlock || rest.first == "{" || rest.first == "[" { return pieces + [(rest, "")] }
       let isScalar = Double(rest) != nil || ["true", "false", "null"].contains(rest)
       return pieces + [(rest, isScalar ? scalarColor : textColor)]
+    }
+  }
+}
+
+extension UInt8 {
+  fileprivate var isJSONPunctuation: Bool {
+    switch Unicode.Scalar(self) {
+    case " ", "\t", "{", "}", "[", "]", ",", ":": true
+    default: false
     }
   }
 }
