@@ -23,7 +23,7 @@ struct PipelineFailureTests {
       "f() { false | cat; }; f", "case a in a|b) false | cat;; esac", "false | cat || exit", "false | cat & wait",
       "for i in 1 2; do if [ $i = 1 ]; then yes; else false; fi | head -1; done", "true || true; false | cat",
       "if true; then false | cat; fi", "{ grep -q a /dev/null; false; } | wc -l",
-      "false | cat || false", "false | cat || { echo bad >&2; exit 1; }",
+      #"cat "absent$(grep a /dev/null)" | wc -l"#, "false | cat || false", "false | cat || { echo bad >&2; exit 1; }",
     ], [Session.Mode.script, .prompt])
   func fails(line: String, mode: Session.Mode) async throws {
     let outcome = try await run("let v = !\(line)", in: mode)
@@ -39,6 +39,7 @@ struct PipelineFailureTests {
     ("if (echo a; false) | grep -q b; then :; else echo no; fi", "no"), ("(echo a; exit 2) | grep a || echo no", "a"),
     ("for i in 1 0; do (exit $i) | cat && echo $i || :; done", "0"), ("echo a | grep b | cat || true", ""),
     ("(echo a; false) 2>/dev/null | cat || echo none", "a"),
+    (#"echo a | grep "$(date)" | wc -l | tr -d ' '"#, "0"),
     ("! false | false", ""), ("sh -c 'false | cat'", ""),
     ("false; echo $? | cat", "1"), ("set -- a; echo $1 $# | cat # | false", "a 1"), ("echo 'a|b' \\| | cat", "a|b |"),
     ("for f do false; done | cat", ""), ("echo a | { read x; echo $x; }|(cat)", "a"),

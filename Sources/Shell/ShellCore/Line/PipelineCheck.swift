@@ -75,8 +75,9 @@ struct PipelineCheck: Sendable {
       let isPrinter = programs.map { $0.allSatisfy { Self.printers.contains($0.name) } }
       for (index, stage) in pipeline.stages.enumerated() {
         let isLast = index == pipes.count
-        let names = programs[index].map(\.name).filter { !Self.printers.contains($0) && $0 != "read" && $0 != "" }
-        let name = Self.shownName(of: programs[index])
+        let ownNames = Self.ownNames(of: programs[index])
+        let names = ownNames.filter { !Self.printers.contains($0) && $0 != "read" && $0 != "" }
+        let name = Self.shownName(of: ownNames)
         var allowed: [Int32] = isJob ? [128 + SIGTERM] : []  // Scripts stop their own servers with `!kill`.
         if !isLast, isPrinter[index + 1] { allowed.append(128 + SIGPIPE) }
         if !isLast, !names.isEmpty, names.allSatisfy(Self.predicates.contains) {
@@ -120,9 +121,14 @@ struct PipelineCheck: Sendable {
     if let directory { rmdir(directory) }
   }
 
+  /// The programs that decide a stage's status, without those that compute their arguments.
+  private static func ownNames(of commands: ArraySlice<SystemCommand>) -> [String] {
+    let depth = commands.map(\.substitutionDepth).min()
+    return commands.filter { $0.substitutionDepth == depth }.map(\.name)
+  }
+
   /// A name that is safe within quotes. The arguments are left out, because they may contain a password.
-  private static func shownName(of commands: ArraySlice<SystemCommand>) -> String {
-    let names = commands.filter { $0.isSubstituted == commands.last?.isSubstituted }.map(\.name)
+  private static func shownName(of names: [String]) -> String {
     let isPlain = names.count == 1 && names[0].utf8.allSatisfy { Word.isNameCharacter($0) || ".+-[".utf8.contains($0) }
     return isPlain && !names[0].isEmpty ? names[0] : "a command"
   }

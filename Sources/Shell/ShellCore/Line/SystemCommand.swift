@@ -11,6 +11,8 @@ struct SystemCommand: Sendable {
   var isInSubshell = false
   /// True within `$(…)` or backticks.
   var isSubstituted = false
+  /// The number of substitutions around the command, including `<(…)` and `>(…)`.
+  var substitutionDepth = 0
 
   /// The programs that run another program, each with those of its short flags that take a value.
   private static let launchers = [

@@ -84,6 +84,7 @@ struct SystemLineOutline: Sendable {
     switch token.kind {
     case .substitutionStart:
       open(token)
+      level.command.substitutionDepth += 1
       if token.text != "<(", token.text != ">(" { level.command.isSubstituted = true }
     case .substitutionEnd:
       endList(inBackground: level.opening == ">(")
@@ -165,6 +166,7 @@ struct SystemLineOutline: Sendable {
   private mutating func open(_ token: SystemToken) {
     extendStage(over: token)
     var command = SystemCommand(separator: level.command.separator, isSubstituted: level.command.isSubstituted)
+    command.substitutionDepth = level.command.substitutionDepth
     command.isInSubshell = level.command.isInSubshell || token.kind != .word
     outerLevels.append(level)
     level = Level(opening: token.text, command: command, listStart: pipelines.count)
