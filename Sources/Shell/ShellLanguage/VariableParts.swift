@@ -59,7 +59,7 @@ extension Word {
       let before = bytes[position..<place.lowerBound]
       json?.advance(past: before)
       let plain = value(name)
-      let filled = try json?.replacement(for: plain, of: name, in: self) ?? plain
+      let filled = try json?.replacement(for: plain, of: name, before: bytes[place.upperBound...], in: self) ?? plain
       result += before
       valueParts.append(result.count..<result.count + filled.count)
       result += filled
