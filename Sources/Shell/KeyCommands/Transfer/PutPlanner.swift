@@ -37,7 +37,7 @@ struct PutPlanner {
     let hasExclusions = invocation.isGiven(Scope.exclusions)
     consent = "--yes" + (hasExclusions ? ", which also accepts a misspelt --exclude," : "")
     endedLeases =
-      if invocation[KeyFileFlags.allowsIncomplete] {
+      if invocation[KeyFileFlags.allowsIncomplete], !invocation.flags[Confirmation.yes] {
         .skipKey
       } else if mayDetach || isDiff {
         .makeKeyPermanent
