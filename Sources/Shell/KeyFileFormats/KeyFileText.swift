@@ -81,7 +81,7 @@ package struct KeyFileText {
 
   /// All lines that are left, each with a line feed.
   ///
-  /// - Parameter orLatin1: true to read the text as ISO 8859-1 unless all of it is UTF-8.
+  /// - Parameter orLatin1: true to read the text as ISO 8859-1 unless all of it is UTF-8. A mixture is refused.
   package mutating func rest(orLatin1: Bool = false) async throws -> [UInt8] {
     var text: [UInt8] = []
     var lineCount = 0
@@ -96,6 +96,13 @@ package struct KeyFileText {
       text.append(UInt8(ascii: "\n"))
     }
     guard orLatin1, String(validating: text, as: UTF8.self) == nil else { return text }
+    // Reading such a file as ISO 8859-1 would garble the lines that are in UTF-8.
+    let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+    func isUTF8(_ line: ArraySlice<UInt8>) -> Bool { String(validating: line, as: UTF8.self) != nil }
+    if lines.contains(where: { isUTF8($0) && !$0.allSatisfy(UTF8.isASCII) }) {
+      let number = lines.prefix(while: isUTF8).count + 1
+      throw flaw("is not in UTF-8, unlike other lines", remedy: "save the whole file as UTF-8", line: number)
+    }
     return Array(String(bytes: text, encoding: .isoLatin1)!.utf8)  // Every byte is a character in this encoding.
   }
 

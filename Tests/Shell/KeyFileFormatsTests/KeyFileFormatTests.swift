@@ -191,6 +191,8 @@ struct KeyFileFormatTests {
       #expect(try await imported(bytes, named: "a.properties").keys == ["city": "Köln"])
     }
     #expect(try await imported(latin1, named: "a.env").error == "line 1 of FILE is not in UTF-8")
+    let mixed = try await imported(Array("a=café\n".utf8) + latin1, named: "a.properties")
+    #expect(mixed.error == "line 2 of FILE is not in UTF-8, unlike other lines")
   }
 
   @Test("Properties are read as Java reads them")
