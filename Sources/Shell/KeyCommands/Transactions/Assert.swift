@@ -141,6 +141,7 @@ extension Invocation {
         remedy: "use `number(KEY)` to compare numbers; to compare bytes, use `txn if … then … else fail`")
     }
     guard let index = comparisons.indices.first(where: { !comparisons[$0].holds(for: found[$0]) }) else { return nil }
-    return (index, comparisons[index].fact(about: found[index], under: secretPolicy))
+    let fact = comparisons[index].fact(about: found[index], under: secretPolicy)
+    return (index, comparisons[index].misordersNumbers(in: found[index]) ? fact + ", and is compared as bytes" : fact)
   }
 }

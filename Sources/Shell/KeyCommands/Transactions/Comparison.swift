@@ -37,9 +37,10 @@ package struct Comparison {
     let typed = try TypedComparison(words)
     let quantity = takesNumbers ? Quantity(rawValue: typed.target) : nil
     let includesEqual = quantity != nil && [">=", "<="].contains(typed.sign)
-    let compare = try Self.compare(
-      typed, target: quantity == nil ? nil : "value", sign: includesEqual ? String(typed.sign.prefix(1)) : nil,
-      at: words.first)
+    // etcd has neither quantities nor `>=`, so they are kept beside the nearest comparison that it has.
+    let target = quantity == nil ? typed.target : "value"
+    let sign = includesEqual ? String(typed.sign.prefix(1)) : typed.sign
+    let compare = try Self.compare(typed, target: target, sign: sign, at: words.first)
     self.init(compare, from: typed.hasListedKey ? Viewpoint() : invocation.viewpoint)
     self.quantity = quantity
     self.includesEqual = includesEqual
@@ -199,11 +200,11 @@ package struct Comparison {
     try compare(try TypedComparison(words), target: target, sign: nil, at: words.first)
   }
 
-  private static func compare(_ typed: TypedComparison, target: String?, sign: String?, at word: Word?)
+  private static func compare(_ typed: TypedComparison, target: String, sign: String, at word: Word?)
     throws(ShellError) -> Compare
   {
     do throws(ShellError) {
-      return try compare(target ?? typed.target, typed.key, sign ?? typed.sign, typed.value, in: typed.line)
+      return try compare(target, typed.key, sign, typed.value, in: typed.line)
     } catch {
       throw ShellError(error.message, remedy: error.remedy, at: word)
     }
