@@ -216,7 +216,8 @@ package enum Secrets {
 
   /// True for `postgres://joe:x@host` and `joe:x@tcp(host)/db`, but not for the image `shop:1.5@sha256:…`.
   private static func hasURLUserInfo(_ text: ArraySlice<UInt8>) -> Bool {
-    let rest = text.drop { $0 != UInt8(ascii: ":") }.drop { $0 != UInt8(ascii: "@") }
+    // SSH has no tokens in the place of a user, so `ssh://git@host` needs a second colon, as `git@host` needs one.
+    let rest = text.trimmingPrefix("ssh://".utf8).drop { $0 != UInt8(ascii: ":") }.drop { $0 != UInt8(ascii: "@") }
     return !rest.isEmpty && (!rest.starts(with: "@sha256:".utf8) || rest.dropFirst().contains(UInt8(ascii: "@")))
   }
 
