@@ -40,8 +40,10 @@ struct ImportLeaseTests {
     try await CapturedSession(etcd).run(line + " --exclude lock")
     #expect(try await lock(on: etcd) == nil)
 
-    try await CapturedSession(etcd).run(line + " --yes")
-    #expect(try await lock(on: etcd)?.lease == 0)
+    for consent in ["--yes", "--yes --allow-incomplete"] {
+      try await CapturedSession(etcd).run("del /k/lock\n\(line) \(consent)")
+      #expect(try await lock(on: etcd)?.lease == 0)
+    }
   }
 
   @Test("The prompt asks before such a key becomes permanent")
