@@ -197,7 +197,8 @@ package struct Comparison {
   /// Reads a comparison from the words of a command line, with or without spaces around the operator. If `target` is
   /// not nil, it replaces the target that was typed, such as `mod`.
   static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {
-    try compare(try TypedComparison(words), target: target, sign: nil, at: words.first)
+    let typed = try TypedComparison(words)
+    return try compare(typed, target: target ?? typed.target, sign: typed.sign, at: words.first)
   }
 
   private static func compare(_ typed: TypedComparison, target: String, sign: String, at word: Word?)
