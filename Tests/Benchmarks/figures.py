@@ -9,7 +9,7 @@ the README are written by a run of all rows at full scale. A row that fails says
 
 The results are saved after each row. --resume goes on with them, and measures only the rows that failed or are missing.
 
-Needs Linux, valgrind, openssl, sshd, GNU time, kube-apiserver, kubectl, 8 GB of memory and 10 GB of disk. Takes 20 to 45
+Needs Linux, valgrind, openssl, jq, sshd, GNU time, kube-apiserver, kubectl, 8 GB of memory and 10 GB of disk. Takes 20 to 45
 minutes on 2 cores.
 """
 
@@ -114,7 +114,7 @@ def main() -> None:
                 with chosen_rows(title, programs, options) as groups:
                     sys.stdout.writelines(f"{title}: {row.name}\n" for group in groups for row in group)
             return
-        if missing := [str(tool) for tool in (programs.etcdctl, "valgrind", "openssl", "time") if not shutil.which(tool)]:
+        if missing := [str(tool) for tool in (programs.etcdctl, "valgrind", "openssl", "jq", "time") if not shutil.which(tool)]:
             sys.exit(f"not found: {', '.join(missing)}")
         conditions, results = measure_all(programs, options, file)
     if not results:

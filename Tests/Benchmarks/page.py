@@ -12,7 +12,7 @@ ONE_NODE, WATCHES, THREE_MEMBERS, RECOVERY, MEMORY = "One node", "Watches", "Thr
 LARGE_JOBS, SHELL, MANY_KEYS, HEALTH = "Large server workloads", "The shell", "The shell with many keys", "Health checks"
 FAR, INSTRUCTIONS, DISK = "The shell with network latency", "Instructions", "Hardware limits"
 REPLAY, WORST_LAYOUT, KUBERNETES = "Replaying a WAL", "The worst key layout", "Kubernetes objects"
-LONG_OPERATIONS = "Long operations"
+LONG_OPERATIONS, DOCUMENTS = "Long operations", "Documents as values"
 
 # The columns that several sections have.
 RATE, CPU, P99 = "Requests per second", "Server CPU per operation, µs", "p99, ms"
@@ -37,8 +37,8 @@ write to disk before they acknowledge it. The machine's speed varies over time, 
 it. `.ci/newest-etcd` needs Debian's suite forky, and fetches its newest etcd 3.5."""
 
 RATIOS = """\
-The ratio is etch's figure divided by the other. Lower is better, except for puts per second. The failover figure is for a leader
-whose process exits. A hung leader takes an [election timeout](serving.md#tuning-the-heartbeat-interval-and-election-timeout)."""
+The ratio is etch's figure divided by the other. Lower is better, except for puts per second. A killed leader is replaced in an
+[early election](serving.md#tuning-the-heartbeat-interval-and-election-timeout)."""
 
 NOTATION = """\
 A cell with three numbers shows etch's result, the baseline's result, and the ratio of the two. The baseline is etcd unless the
@@ -63,6 +63,7 @@ TABLES = {
     SHELL: "",
     MANY_KEYS: "The server is etcd. For ten times as many keys, some commands need over twelve times as much CPU, and so does "
                f"etcd, above all when [reading history]({MANUAL}/time-travel.md#limits). `scaling.py` measures this.",
+    DOCUMENTS: "There are 50,000 keys in etcd. Each value is about 105 bytes of JSON with seven fields.",
     WORST_LAYOUT: "Each command ran once on each of eight layouts of 300,000 keys. The baseline is `etcdctl get --prefix`, with "
                   "`--keys-only` in the first five rows. `layouts.py` prints all commands on all layouts.",
     KUBERNETES: "kube-apiserver wrote one object of each kind, which was then copied: 30,000 Events, 10,000 Pods, 6,000 "
@@ -75,7 +76,7 @@ TABLES = {
 }
 
 # These tables go to SHELL_FILE, and the others to SERVER_FILE.
-SHELL_TABLES = [SHELL, MANY_KEYS, WORST_LAYOUT, KUBERNETES, FAR, HEALTH]
+SHELL_TABLES = [SHELL, MANY_KEYS, DOCUMENTS, WORST_LAYOUT, KUBERNETES, FAR, HEALTH]
 SHELL_FILE, SERVER_FILE = "Tests/Benchmarks/shell.md", "Tests/Benchmarks/server.md"
 
 # The manual's figures: a title and a unit, then the figure's table, the beginning of its row's name, and its column.
@@ -89,7 +90,8 @@ SUMMARY = [
     ("Puts per second from 100 clients to three members", "", THREE_MEMBERS, "put, 100 x 1", RATE),
     ("The server's memory with 1,000,000 keys", " MB", MEMORY, "Memory with 1,000,000 keys", MEGABYTES),
     ("Restart with 1,000,000 keys", " s", RECOVERY, "Restart with 1,000,000 keys", SECONDS),
-    ("The next write after the leader is killed", " ms", RECOVERY, "The next write after", MILLISECONDS),
+    ("The next write after the leader is killed", " ms", RECOVERY, "The next write after `kill -9`", MILLISECONDS),
+    ("The next write after the leader hangs", " ms", RECOVERY, "The next write after `kill -STOP`", MILLISECONDS),
     ("Slowest `/livez` during `snapshot save`", " ms", LONG_OPERATIONS, "`snapshot save`", "Slowest `/livez`, ms"),
 ]
 

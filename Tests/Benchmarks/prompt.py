@@ -11,12 +11,14 @@ from processes import Command, require
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Shared/Harness"))
 from pseudo_terminal import PseudoTerminal  # noqa: E402
 
+SEARCHED_BYTES = 16_384
+
 
 class Prompt(PseudoTerminal):
     """It has started at the beginning of a `with` block, and is gone at its end."""
 
-    def __init__(self, command: Command) -> None:
-        super().__init__(list(map(str, command)), columns=200, rows=60)
+    def __init__(self, command: Command, variables: dict[str, str] | None = None) -> None:
+        super().__init__(list(map(str, command)), columns=200, rows=60, variables=variables)
 
     def __enter__(self) -> Self:
         self.type("", "> ")
@@ -31,7 +33,8 @@ class Prompt(PseudoTerminal):
             while text.encode() not in shown and text.encode() not in re.sub(rb"\x1b\[[0-9;]*m", b"", shown):
                 output = self.receive(30)
                 require(output, f"the prompt shows {shown[-300:]!r} instead of {text!r}")
-                shown += output
+                # Keep only the end, so that a long output isn't searched again and again.
+                shown = shown[-SEARCHED_BYTES:] + output
             times.append(time.perf_counter() - begun)
         return times
 

@@ -6,7 +6,6 @@ from rows import Result
 
 FILE, TITLE = ROOT / "README.md", "## Figures\n"
 LARGE_READ = "`get --prefix` of 1,000,000 keys vs. etcdctl"
-HUNG_LEADER = "A hung leader takes an election timeout, 1,000 ms by default, in both servers."
 
 # The README's name for a line; the table and the name of its row on the page; and its columns with their units.
 LINES = [
@@ -18,6 +17,7 @@ LINES = [
     ("Three servers: synced puts per second, 100 clients", page.THREE_MEMBERS, "put, 100 x 1", {page.RATE: ""}),
     ("Five servers: next write after the leader's process exits", page.RECOVERY,
      "The next write after `kill -9` of the leader of five members", {page.MILLISECONDS: " ms"}),
+    ("The same after the leader hangs", page.RECOVERY, "The next write after `kill -STOP`", {page.MILLISECONDS: " ms"}),
 ]
 
 
@@ -29,4 +29,4 @@ def write(conditions: page.Conditions, results: list[Result]) -> None:
     table = page.grid(["", "Better", "etch", "etcdctl or etcd"], lines)
     before, _, rest = FILE.read_text().partition(TITLE)
     later_sections = rest[rest.index("\n## "):]
-    FILE.write_text(f"{before}{TITLE}\n{run}\n\n{table}\n\n{HUNG_LEADER}\n{later_sections}")
+    FILE.write_text(f"{before}{TITLE}\n{run}\n\n{table}\n{later_sections}")

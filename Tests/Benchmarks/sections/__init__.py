@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator
 from rows import Row, Section
 
 from . import (
+    documents,
     far,
     fixture,
     forwarded,
@@ -47,6 +48,7 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "forwarded": forwarded.rows,
     "shell": shell.scripts,
     "real work": real_work.rows,
+    "documents": documents.rows,
     "fixture": fixture.rows,
     "instructions": shell.instruction_counts,
 }

@@ -2,10 +2,13 @@
 
 import contextlib
 import http.client
+import os
 import re
 import shutil
+import signal
 import time
 from collections.abc import Iterator
+from functools import partial
 
 from cluster import Cluster, Member, encoded, free_port
 from page import LARGE_JOBS, MILLISECONDS, RECOVERY, SECONDS, THREE_MEMBERS
@@ -28,15 +31,18 @@ def three(section: Section) -> Iterator[list[Row]]:
 
 
 def failover(section: Section) -> Iterator[list[Row]]:
-    def kill_leader(cluster: Cluster) -> Figures:
+    def lose_leader(by: signal.Signals, cluster: Cluster) -> Figures:
         leader = cluster.leader()
         # etcd lets a write that went to the dead leader wait for 7 s, which would hide the time of the election.
         with Writers(lambda: [member for member in cluster.members if member is not leader], timeout=0.2) as writers:
             writers.await_write(sent_after=time.perf_counter() + 0.5)
             killed = time.perf_counter()
-            leader.kill()
+            leader.process.send_signal(by)
+            os.waitid(os.P_PID, leader.process.pid, os.WEXITED | os.WSTOPPED | os.WNOWAIT)
             # A write that was sent before the process was gone may still have reached it.
             acknowledged = writers.await_write(sent_after=time.perf_counter())
+        leader.process.kill()
+        leader.process.wait()
         writers.require_stored()
         cluster.start(leader)
         cluster.wait()
@@ -44,8 +50,10 @@ def failover(section: Section) -> Iterator[list[Row]]:
 
     # Elections are random, so they need more rounds.
     rounds = 2 * section.rounds + 1
-    name = f"The next write after `kill -9` of the leader of five members, {rounds} rounds"
-    yield [Row(RECOVERY, name, [MILLISECONDS], *section.pair(size=5).trials(kill_leader), rounds=rounds)]
+    pair = section.pair(size=5)
+    for flag, by in (("-9", signal.SIGKILL), ("-STOP", signal.SIGSTOP)):
+        name = f"The next write after `kill {flag}` of the leader of five members, {rounds} rounds"
+        yield [Row(RECOVERY, name, [MILLISECONDS], *pair.trials(partial(lose_leader, by)), rounds=rounds)]
 
 
 def reported_revision(host: str, metrics_port: int) -> float:
