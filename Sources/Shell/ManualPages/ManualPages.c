@@ -18,9 +18,6 @@ static const struct ManualPageFile files[] = {
   {"scripts", page {
 #embed "../../etch/etch.docc/scripts.md"
     , 0}},
-  {"unattended", page {
-#embed "../../etch/etch.docc/unattended.md"
-    , 0}},
   {"results", page {
 #embed "../../etch/etch.docc/results.md"
     , 0}},

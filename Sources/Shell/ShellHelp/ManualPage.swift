@@ -53,7 +53,13 @@ package struct ManualPage: Sendable {
     return ManualPage(name: topic, markdown: section.markdown)
   }
 
-  static func named(_ name: String) -> ManualPage? { topics.first { $0.name == name.lowercased() } }
+  /// The page that took over each page of an earlier release, so that the old name still works in `help`.
+  private static let pageNamesByFormerName = ["unattended": "scripts"]
+
+  static func named(_ name: String) -> ManualPage? {
+    let currentName = pageNamesByFormerName[name.lowercased()] ?? name.lowercased()
+    return topics.first { $0.name == currentName }
+  }
 
   /// The page that the arguments of `help` name (`getting started`), or one section of it (`scripts variables`).
   static func selected(by words: [String]) -> ManualPage? {

@@ -101,6 +101,12 @@ struct HelpLookupTests {
     #expect(names.split(separator: " ").filter { ManualPage.named(String($0)) == nil } == [])
   }
 
+  @Test("The name of a merged page leads to the page that has its sections")
+  func mergedPage() {
+    #expect(ManualPage.selected(by: ["unattended"])?.name == "scripts")
+    #expect(ManualPage.selected(by: ["unattended", "atomic"])?.markdown.hasPrefix("## Atomic scripts") == true)
+  }
+
   @Test("At a terminal, etch help shows a long page in the pager")
   func pager() throws {
     let terminal = try PseudoTerminal.run(
