@@ -374,7 +374,7 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellOutputTests",
-        dependencies: ["GoText", "Documents", "EtcdAPI", "ShellLanguage", "ShellOutput", "TestSupport"]),
+        dependencies: ["GoText", "Documents", "EtcdAPI", "ShellLanguage", "StoredValues", "ShellOutput", "TestSupport"]),
       .testTarget(
         name: "ShellTerminalTests",
         dependencies: [

@@ -104,4 +104,17 @@ import Testing
     member.endWrites()
     #expect(member.messages(.msgAppResp).map(\.index) == [3])
   }
+
+  @Test func `A follower answers an empty append only if it announces no new commit`() {
+    var member = Member(2, entries: [1])
+    for responses in [[], [1]] as [[UInt64]] {
+      member.receive(.msgApp, from: 1, term: 1) {
+        $0.index = 1
+        $0.logTerm = 1
+        $0.commit = 1
+      }
+      member.endWrites()
+      #expect(member.messages(.msgAppResp).map(\.index) == responses)
+    }
+  }
 }

@@ -1,5 +1,6 @@
 import Documents
 import Foundation
+import ShellLanguage
 import StoredValues
 import TestSupport
 import Testing

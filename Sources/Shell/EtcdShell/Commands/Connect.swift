@@ -21,7 +21,7 @@ extension Command {
       Connecting stops background watches. If the session is using an in-memory node, the node and its keys are
       discarded. In an interactive session, etch asks for confirmation before any keys are lost.
 
-      At the prompt of an embedded cluster, `connect NODE` keeps the cluster running, and sends your reads and writes
+      In an embedded cluster, `connect NODE` keeps the cluster running, and sends your reads and writes
       to that node only. Use `connect all` to return to the whole cluster. See `help fault-lab` for an example.
 
       Your credentials are not sent if you leave the cluster that they were given for, or switch from TLS to an
@@ -34,8 +34,9 @@ extension Command {
     if let word = invocation.words.first, endpoints.isEmpty {
       throw ShellError.badArguments("\"\(word.shown)\" does not contain an endpoint", at: word)
     }
-    // Only the prompt can select an embedded node by name. In a script, the name is treated as a host name.
-    if let lab = invocation.session.node.lab, invocation.isTypedAtPrompt, !options.hasHostFlag,
+    let mayNameNodes = !options.hasHostFlag && !endpoints.contains { $0.contains(":") }
+    if mayNameNodes, invocation.session.node.growsOnDemand { try await invocation.session.growIntoCluster() }
+    if mayNameNodes, let lab = invocation.session.node.lab,
       Set(endpoints).isSubset(of: lab.members.map(\.name) + ["all", "leader"])
     {
       return try invocation.connect(toNodes: endpoints, of: lab)
