@@ -40,6 +40,7 @@ struct PipelineFailureTests {
     ("for i in 1 0; do (exit $i) | cat && echo $i || :; done", "0"), ("echo a | grep b | cat || true", ""),
     ("(echo a; false) 2>/dev/null | cat || echo none", "a"),
     (#"echo a | grep "$(date)" | wc -l | tr -d ' '"#, "0"),
+    ("(v=$(grep x /dev/null) && echo $v) | wc -l | tr -d ' '", "0"),
     ("! false | false", ""), ("sh -c 'false | cat'", ""),
     ("false; echo $? | cat", "1"), ("set -- a; echo $1 $# | cat # | false", "a 1"), ("echo 'a|b' \\| | cat", "a|b |"),
     ("for f do false; done | cat", ""), ("echo a | { read x; echo $x; }|(cat)", "a"),

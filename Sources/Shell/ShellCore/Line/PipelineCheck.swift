@@ -124,7 +124,9 @@ struct PipelineCheck: Sendable {
   /// The programs that decide a stage's status, without those that compute their arguments.
   private static func ownNames(of commands: ArraySlice<SystemCommand>) -> [String] {
     let depth = commands.map(\.substitutionDepth).min()
-    return commands.filter { $0.substitutionDepth == depth }.map(\.name)
+    let outermost = commands.filter { $0.substitutionDepth == depth }.map(\.name)
+    // An assignment has no name, and takes its status from its substitution.
+    return outermost.contains("") ? commands.map(\.name) : outermost
   }
 
   /// A name that is safe within quotes. The arguments are left out, because they may contain a password.
