@@ -30,6 +30,7 @@ extension Command {
     node.etcd = recorder
     node.lab = nil
     node.growIntoCluster = nil
+    node.growsOnDemand = false
     let rehearsal = Session(
       node: node, console: Console(sink: DiscardingSink()), input: session.input, mode: .script, table: session.table,
       program: session.program

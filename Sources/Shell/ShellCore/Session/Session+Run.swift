@@ -44,7 +44,10 @@ extension Session {
     let isCaptured = output?.result != nil  // `let` stores the output.
     try guards.admit(parsed, effects, isCaptured: isCaptured)
     if parsed.usesNode {
-      if parsed.command.concernsMembers || effects.contains(.judgesHealth), node.growsOnDemand {
+      // Growing restarts the timers of leases, so it comes before the first of them.
+      if parsed.command.concernsMembers || !effects.isDisjoint(with: [.judgesHealth, .changesLeases]),
+        node.growsOnDemand
+      {
         try await growIntoCluster()
       }
       try guards.checkIsIntendedNode(for: parsed)
