@@ -17,10 +17,13 @@ package struct ColoredValue {
     let shown = readable(value).escapingControls
     let lines = shown.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map(Substring.init)
     let isBinary = shown.hasPrefix("$'")  // `readable` quotes binary values as $'…'.
-    switch isBinary ? nil : StructuredValue(value) {
-    case .json: self.lines = lines.map(Self.json)
-    case .yaml, .kubernetes: self.lines = Self.yaml(lines)
-    case nil: self.lines = lines.map { [($0, "")] }
+    // Recognise JSON without building its document, which would take a quarter of the time of a large `get`.
+    if !isBinary, PrettyJSON.isObjectOrArray(value), KubernetesObject(value) == nil {
+      self.lines = lines.map(Self.json)
+    } else if !isBinary, StructuredValue(value) != nil {
+      self.lines = Self.yaml(lines)
+    } else {
+      self.lines = lines.map { [($0, "")] }
     }
   }
 
