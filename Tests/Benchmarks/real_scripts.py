@@ -48,10 +48,11 @@ get /services/prod/web-NUMBER/state
 DEPLOYMENT_REQUESTS = 8
 
 # Scripts whose cost could grow faster than their length: the flags, the script, and its shorter length.
+DRY_RUN = ["--nodes", "1", "--dry-run"]
 GROWING: dict[str, tuple[list[str], Script, int]] = {
     "A chain of moves": ([], Script("put /k v\n", "mv /k /NUMBER\nmv /NUMBER /k\n"), 500),
-    "A dry run of swaps": (["--dry-run"], Script("put /a 1\n", "put /NUMBER 2\nmv /a /t\nmv /NUMBER /a\nmv /t /NUMBER\n"), 500),
-    "A dry run of `put --ttl`": (["--dry-run"], Script("", "put /NUMBER v --ttl 60\n"), 5000),
+    "A dry run of swaps": (DRY_RUN, Script("put /a 1\n", "put /NUMBER 2\nmv /a /t\nmv /NUMBER /a\nmv /t /NUMBER\n"), 500),
+    "A dry run of `put --ttl`": (DRY_RUN, Script("", "put /NUMBER v --ttl 60\n"), 5000),
     "A dry run of puts and `get --prefix --limit 1`":
-        (["--dry-run"], Script("", "put /k/NUMBER v\nget /k/ --prefix --limit 1\n"), 1000),
+        (DRY_RUN, Script("", "put /k/NUMBER v\nget /k/ --prefix --limit 1\n"), 1000),
 }

@@ -88,7 +88,7 @@ def files(section: Section) -> Iterator[list[Row]]:
 
         def trial() -> Figures:
             export()
-            return client(programs, large, f"etch import {path} --into {PREFIX}", f" {keys} the same")()
+            return client(programs, large, f"etch import {path} --into {PREFIX}", f" {keys} unchanged")()
         return trial
 
     yield [Row(MANY_KEYS, f"`import` of an unchanged directory of {keys:,} files vs. ndjson", [SHELL_CPU],
