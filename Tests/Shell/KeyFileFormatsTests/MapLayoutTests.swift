@@ -132,7 +132,8 @@ struct MapLayoutTests {
       return false
     }
 
-    let flags = "\(path) --into /copy --prune --allow-empty --format \(layout.replacing(" --nested", with: ""))"
+    let flags =
+      "\(path) --into /copy --prune --max-delete 100% --allow-empty --format \(layout.replacing(" --nested", with: ""))"
     let victim = stale.keys.sorted { $0.lexicographicallyPrecedes($1) }.randomElement(using: &random)!
     let puts = ["/copy/".data + victim, "/copy0".data].map { key in
       PutRequest.with { ($0.key, $0.value) = (key, "other".data) }
