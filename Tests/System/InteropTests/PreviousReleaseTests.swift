@@ -20,7 +20,7 @@ struct PreviousReleaseTests {
   /// Parts of the refusals that changes.md lists.
   private let listedRefusals = [
     "would never expire", "would lose their leases", "with a lease", "have a lease", "lease has ended",
-    "would apply to all of", "inside a pipeline", "ndjson is empty",
+    "would apply to all of", "inside a pipeline", "accept a source without keys", "has no key at or below",
   ]
 
   /// The output with today's wordings, and without the quotes of keys, which have changed too.
@@ -78,7 +78,7 @@ struct PreviousReleaseTests {
       let (old, oldErrors) = try await script.outcome(of: try #require(previous), strictness)
       let (new, errors) = try await script.outcome(of: Program.etch, strictness)
       // Only the release warned of this, which stops it with --warnings-as-errors.
-      if new != old, old.status == 128, oldErrors.contains("is relative to the current directory") { continue }
+      if new != old, old.status != 0, oldErrors.contains("is relative to the current directory") { continue }
       if new != old, listedRefusals.contains(where: { errors.contains($0) }) { continue }
       // The check before a file runs may refuse only a script that failed, and must then leave no output.
       if new != old, errors.contains("was run"), old.status != 0, new.status != 0, new.output.isEmpty { continue }

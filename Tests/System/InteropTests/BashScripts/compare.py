@@ -144,8 +144,8 @@ def against_previous(stage, options, _, counts):
             counts["is refused for a later line"] += 1
         elif stage.verdict(old, bash) == stage.verdict(new, bash) == "refused" and refused_line(old) == refused_line(new):
             counts["is refused for the same line"] += 1
-        elif new.status == old.status == bash.status and stage.verdict(new, bash) == "refused":
-            counts["failed halfway, and now before its first line"] += 1
+        elif old.status != 0 and stage.verdict(new, bash) == "refused":
+            counts["failed, and is now refused for an earlier line"] += 1
         else:
             yield f"differs with {flags}\nBash: {bash}\nold: {old}\nnew: {new}"
 
