@@ -35,7 +35,8 @@ struct ManualTranscriptTests {
         continue
       }
       if begins || terminal == nil {
-        let command = begins ? String(lines.removeFirst().dropFirst(2)) : "etch"
+        let fresh = lines[0].hasPrefix("etch:node-1 1/1>") ? "etch --nodes 1" : "etch"
+        let command = begins ? String(lines.removeFirst().dropFirst(2)) : fresh
         terminal = try PseudoTerminal.run(
           "/bin/sh", arguments: ["-c", #"cd && exec "$0"\#(command.trimmingPrefix("etch"))"#, Program.etch],
           environment: ["HOME": folder.path, "NO_COLOR": "1"], columns: 120, rows: 120)
