@@ -43,7 +43,7 @@ package struct CommandSpelling: Sendable {
   private let acceptsMoreArguments: Bool
   package let meaning: Meaning
   /// How the etch command differs from what the user may expect.
-  package private(set) var caveat: String?
+  private var caveat: String?
 
   init(_ pattern: String, _ template: String, pipe: String? = nil, caveat: String? = nil) {
     self.init(pattern, meaning: .command(template: template, pipe: pipe))

@@ -2,18 +2,13 @@ import Platform
 import ShellCore
 import ShellInput
 import ShellLanguage
-import ShellPrompt
 
-/// Checks a file before it runs. Also adds advice to errors from prompt-only syntax.
+/// Checks a file before it runs.
 struct FileReviewer: ScriptReviewer {
   func preflight(_ readers: [ScriptReader], in session: Session) async -> Int32 {
     for reader in readers { await reader.lookForClientLines(session.table) }
     var preflight = ScriptPreflight(for: session)
     return await preflight.run(readers)
-  }
-
-  func advising(_ error: ShellError, about statement: Statement, in session: Session) -> ShellError {
-    session.addingScriptSpelling(of: statement, to: error)
   }
 }
 

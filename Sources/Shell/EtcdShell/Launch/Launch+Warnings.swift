@@ -27,7 +27,8 @@ extension Launch {
     guard embedded.listens else { return }
     if flags.isGiven(GlobalFlags.requestLimit) {
       let name = GlobalFlags.requestLimit.flag.name
-      warnings.append(Warning("--\(name) is ignored", remedy: LaunchAdvice.remedy(forServerFlag: name)))
+      let remedy = "for the embedded node, set `\(name):` in a YAML file and pass `--config-file FILE`"
+      warnings.append(Warning("--\(name) is ignored", remedy: remedy))
     }
     if embedded.configFile == nil, environment["ETCD_CONFIG_FILE"]?.isEmpty == false {
       warnings.append(Warning("the embedded node ignores ETCD_CONFIG_FILE", remedy: "pass the file with --config-file"))

@@ -216,7 +216,8 @@ struct Launch: Sendable {
     if !sources.isEmpty, let first = rest.first {
       let remedy =
         table.beginsCommand(first.text)
-        ? "if the flag belongs to the command, put it after the command's name" : LaunchAdvice.programAfterScript
+        ? "if the flag belongs to the command, put it after the command's name"
+        : "to run a program after the script, put -- before the program"
       throw .badArguments("a command cannot be combined with -c or -f", remedy: remedy)
     }
     if flags[GlobalFlags.help], rest.isEmpty {

@@ -5,7 +5,6 @@ import Keyspace
 import ShellCore
 import ShellInput
 import ShellLanguage
-import ShellPrompt
 import ShellTerminal
 
 /// `--check`: finds the mistakes in a script without a cluster.
@@ -65,11 +64,7 @@ struct ScriptCheck {
         lastInputLine = reader.lineNumber
         isEtcdctlLine = kind.isForEtcdctl
         guard try await runbook.admit(command, of: kind) else { continue }
-        do {
-          try await check(command)
-        } catch let error as ShellError where kind.pasted == nil {  // Only for lines in etch's own syntax.
-          throw session.addingScriptSpelling(of: statement, to: error)
-        }
+        try await check(command)
       } catch {
         let statement = line?.statement
         if status == ExitStatus.success {

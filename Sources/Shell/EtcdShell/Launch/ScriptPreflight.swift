@@ -2,7 +2,6 @@ import KeyCommands
 import ShellCore
 import ShellInput
 import ShellLanguage
-import ShellPrompt
 import ShellTerminal
 
 /// Finds the line at which a file would be refused, so that the script is not run halfway.
@@ -207,8 +206,6 @@ struct ScriptPreflight {
   private mutating func report(_ error: ShellError, in statement: Statement?, of reader: ScriptReader) {
     // The real run stops at its first statement before anything has happened, and reports the error itself.
     guard hasEarlierLines else { return stop() }
-    var error = error
-    if let statement, kind.pasted == nil { error = session.addingScriptSpelling(of: statement, to: error) }
     let first = statement?.words.first
     let place = "\(reader.name):\(error.line ?? first?.line ?? 1):\(error.column ?? first?.column ?? 1)"
     real.console.writeErrorLine("\(place): \(real.describe(error, isEtcdctlLine: kind.isForEtcdctl))")

@@ -47,7 +47,7 @@ public struct Shell: Sendable {
       return try await run(launch, console, environment)
     } catch {
       let mask = SecretMask(arguments.dropFirst().map { Word($0, endsBare: false) }, table: .standard)
-      let masked = mask.applied(to: addingServerFlagAdvice(in: error))
+      let masked = mask.applied(to: error)
       let status = Self.report(masked, console, program)
       return CommandTable.standard.status(ofFailure: status, in: command ?? Launch.intendedCommand(in: arguments))
     }
@@ -56,18 +56,6 @@ public struct Shell: Sendable {
   /// The exit status for a failure that precedes ``run(arguments:environment:)``. It depends on the command.
   public static func status(ofFailure status: Int32, arguments: [[UInt8]]) -> Int32 {
     CommandTable.standard.status(ofFailure: status, in: Launch.intendedCommand(in: arguments))
-  }
-
-  /// Explains where one of etcd's server flags belongs, if the shell has rejected it.
-  private func addingServerFlagAdvice(in error: any Error) -> any Error {
-    guard var error = error as? ShellError,
-      let name = error.message.wholeMatch(of: /unknown flag: --([a-z0-9-]+).*/)?.1
-    else { return error }
-    let setting = ["tls": "auto-tls", "mtls": "client-cert-auth"][name] ?? String(name)  // Maps guesses to real flags.
-    if localNodes.serveFlags().contains(where: { $0.name == setting }) {
-      error.remedy = LaunchAdvice.remedy(forServerFlag: setting)
-    }
-    return error
   }
 
   private func run(_ launch: Launch, _ console: Console, _ environment: [String: String]) async throws -> Int32 {

@@ -9,7 +9,7 @@ extension LineReader {
   /// - Parameter ownWords: the command's name, flags and arguments.
   mutating func checkSeparators(in parsed: CommandTable.Parsed, _ ownWords: ArraySlice<Word>) throws(ShellError) {
     if parsed.command.syntax == .definition { return }  // An alias is checked when it is used.
-    try refuseTrailingOperator(after: parsed)
+    try refuseTrailingOperator()
     try refuseUnfinishedSystemLine(in: parsed)
     if parsed.command.syntax == .requests { return }  // A transaction has its own use for `;`.
     let programWords = parsed.words.dropFirst(parsed.startOfProgram ?? parsed.words.count)
@@ -27,14 +27,14 @@ extension LineReader {
           ? "\(separator) would be passed to the program as an argument"
           : "\(separator) would be an argument of \(parsed.command.name), and not the end of the command",
         remedy: mayBeSplit
-          ? parsed.remedy(forSeparator: separator)
+          ? ShellError.remedy(forSeparator: separator)
           : "to combine programs, use `-- sh -c 'A \(separator) B'`; to pass `\(separator)` on, quote it",
         at: word)
     }
   }
 
   /// Without this, `get /a &&` would succeed with `&&` as the end of a range, and the next line would always run.
-  private mutating func refuseTrailingOperator(after parsed: CommandTable.Parsed) throws(ShellError) {
+  private mutating func refuseTrailingOperator() throws(ShellError) {
     let last = words[words.count - 1]
     guard last.joinsCommands else { return }
     if mistake?.line == last.line, mistake?.column == last.column { mistake = nil }  // This error says more.
@@ -42,7 +42,7 @@ extension LineReader {
     let remedy =
       last.sign == .pipe
       ? "write the whole pipeline on one line; if `|` is meant as text, quote it"
-      : parsed.remedy(forSeparator: last.text)
+      : ShellError.remedy(forSeparator: last.text)
     throw .badArguments("a line cannot end with \(last.text)", remedy: remedy, at: last)
   }
 
@@ -67,35 +67,20 @@ extension LineReader {
   }
 }
 
-extension CommandTable.Parsed {
-  /// How a script can get the effect of `&&`, `||`, `;` or `&` after this command.
-  func remedy(forSeparator separator: String) -> String {
-    let quoting = "if `\(separator)` is meant as text, quote it"
-    // On its own line, the command after `||` would run after a success, and not after a failure.
-    guard separator == "||" else { return "write each command on its own line; \(quoting)" }
-    if zip(words, words.dropFirst()).contains(where: { $0.isKeyword("||") && $1.isKeyword("exit") }) {
-      return "etch has no `||`: omit `|| exit`, because a script already stops at the first error"
-    }
-    let alternative =
-      if command.flags.contains(where: { $0.name == "exists-ok" }) {
-        "to accept an existing name, add --exists-ok"
-      } else if command.flags.contains(where: { $0.name == "missing-ok" }) {
-        """
-        add --missing-ok, or write a default with `txn if version(KEY) = 0 then put KEY VALUE` (`put --if-absent` \
-        fails if the key exists)
-        """
-      } else {
-        "for a conditional write, use `txn if`; to continue after errors, use --keep-going"
-      }
-    return "etch has no `||`: \(alternative); \(quoting)"
-  }
-}
-
 extension ShellError {
-  package static let remedyForConditionWhenKeepingGoing = """
-    with --keep-going, a command on its own line runs even after a failure; turn that off first with \
-    `:set keep-going off`, or use `txn if`
-    """
+  /// How a script can get the effect of `&&`, `||`, `;` or `&`.
+  static func remedy(forSeparator separator: String) -> String {
+    let quoting = "if `\(separator)` is meant as text, quote it"
+    switch separator {
+    case "||":  // On its own line, the next command would run after a success, and not after a failure.
+      return """
+        etch has no `||`: a script stops at its first error; for a conditional write, use `txn if`, and to accept a \
+        missing key or an existing name, add --missing-ok or --exists-ok; \(quoting)
+        """
+    case "&&": return "write each command on its own line, and run the script without --keep-going; \(quoting)"
+    default: return "write each command on its own line; \(quoting)"
+    }
+  }
 }
 
 extension Word {

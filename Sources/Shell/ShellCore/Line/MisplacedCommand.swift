@@ -25,7 +25,7 @@ struct MisplacedCommand {
       guard table.beginsCommand(name) || (separator != "|" && settings.aliases[name] != nil) else { continue }
       self.name = name
       self.separator = separator
-      isRepeated = line.repeatsCommands
+      isRepeated = line.outline.tokens.contains { ["xargs", "while", "for"].contains($0.bareWord) }
       let range = call[call.startIndex].range.lowerBound..<call[call.endIndex - 1].range.upperBound
       text = String(decoding: Array(line.text.utf8)[range], as: UTF8.self)
       return
@@ -42,40 +42,22 @@ struct MisplacedCommand {
       remedy: "\(advice(for: text)); for the system's `\(name)`, write `\(prefix) \(text)`", at: sign)
   }
 
-  fileprivate static func loopAdvice(for name: String) -> String {
-    "to run `\(name)` for each item, end the line with ` | each NAME \(name) …`, and use $NAME in its arguments"
-  }
+  fileprivate static let adviceForPipe =
+    "etch runs a command after a pipe only as ` | each NAME COMMAND`, or as a final ` | put KEY` without a value"
 
   /// How to run etch's command instead.
   private func advice(for text: String) -> String {
-    if isRepeated { return Self.loopAdvice(for: name) }
-    return switch (separator, name) {
-    case ("|", "put"), ("|", "set"):
-      "end the line with ` | put KEY`, without a value, as in `get KEY | jq .port=81 | put KEY`"
-    case ("|", "import"): "end the pipeline with `> FILE`, and then run `import FILE`"
-    case (_, "each"): "write ` | each NAME COMMAND` after a single pipeline, outside parentheses"
-    case ("|", _): Self.loopAdvice(for: name)
-    case ("||", _): "run `\(text)` on its own line if the first command has failed"
-    default: "for etch's command, write `\(text)` on its own line"
-    }
+    if isRepeated || separator == "|" { return Self.adviceForPipe }
+    if separator == "||" { return "etch has no `||`; for a conditional write, use `txn if`" }
+    return "for etch's command, write `\(text)` on its own line"
   }
-}
-
-extension SystemLine {
-  fileprivate var repeatsCommands: Bool { outline.tokens.contains { ["xargs", "while", "for"].contains($0.bareWord) } }
 }
 
 extension Session {
   /// The remedy for a `!` line that has failed because only etch has one of its commands; nil for any other failure.
   package func remedy(forMissingProgramIn line: SystemLine) -> String? {
     let names = line.commands.compactMap { $0.nestedCalls.last?.first?.programName }
-    guard let name = names.first(where: { table.beginsCommand($0) && !variables.findsProgramOrBuiltin($0) }) else {
-      return nil
-    }
-    if line.repeatsCommands {
-      return "the system shell cannot run etch's `\(name)`; \(MisplacedCommand.loopAdvice(for: name))"
-    }
-    let use = name == "put" ? "run `put KEY $NAME`" : "pass $NAME to `\(name)` on its own line"
-    return "the system shell cannot run etch's `\(name)`; store the output with `let NAME = !PROGRAM`, and then \(use)"
+    let name = names.first { table.beginsCommand($0) && !variables.findsProgramOrBuiltin($0) }
+    return name.map { "the system shell cannot run etch's `\($0)`; \(MisplacedCommand.adviceForPipe)" }
   }
 }

@@ -7,7 +7,7 @@ import ShellLanguage
 /// Two kinds of differences are accepted, because the author's intent is clear:
 ///
 /// - Lines that would fail in Bash: `value(/a) = 1`, or `put /a "$N"` with N=-Xmx2g.
-/// - Values that Bash would alter, for which etch prints a note: `{"a": 1}`, or `put /a $N` with N='a b'.
+/// - Values that Bash would alter, and that etch stores whole: `{"a": 1}`, or `put /a $N` with N='a b'.
 struct BashAgreement {
   struct Difference: Error {
     /// Names the syntax without quoting the line, which may contain a password.
@@ -30,34 +30,29 @@ struct BashAgreement {
   let variables: Variables
 
   /// - Parameter line: the command without the name of its program.
-  /// - Returns: the first difference that is accepted with a note; nil if there is none.
-  func check(_ line: Line) throws(Difference) -> Difference? {
+  func check(_ line: Line) throws(Difference) {
     let parsed = try? line.command.get().layers.last
     let usesEtchSyntax = parsed?.hasUnquotedComparison == true && line.tailWordCount == 0
     let words = usesEtchSyntax ? line.statement.words : line.statement.commandWords
-    var tolerated: [Difference?] = []
     for word in words where !word.isPlainLiteral {
       if word.origin == .hereDocument {
         try check(hereDocument: word, of: parsed)
       } else if word.isUnquotedJSON {
-        tolerated.append(try check(json: word, of: parsed))
+        if let command = BashText([word]).expansions.first(where: Self.isCommand) {
+          throw Self.difference(for: command, in: word)
+        }
       } else {
         try Self.checkIsOneWord(word, allowing: usesEtchSyntax ? word.comparisonSigns : "()")
-        tolerated.append(try check(word, of: parsed))
+        try check(word, of: parsed)
       }
     }
     if !usesEtchSyntax { try checkTail(of: line.statement) }
-    return tolerated.compactMap(\.self).first
-  }
-
-  func isExact(_ line: Line) -> Bool {
-    do { return try check(line) == nil } catch { return false }
   }
 
   private func checkTail(of statement: Statement) throws(Difference) {
     if let tail = statement.tail, tail.kind == .read, let file = statement.words.dropFirst(tail.index + 1).first {
       try Self.checkIsOneWord(file)
-      _ = try check(file, of: nil)
+      try check(file, of: nil)
     }
     if let tail = PastedTail(of: statement), let syntax = tail.unsupportedSyntax {
       throw Difference(syntax: "\(syntax) after a pipe or redirection", word: tail.sign)
@@ -88,25 +83,8 @@ struct BashAgreement {
 
   private static func isCommand(_ expansion: String) -> Bool { expansion.hasPrefix("`") || expansion.hasPrefix("$(") }
 
-  /// Checks JSON without outer quotes. Throws for a command substitution, and returns any other difference for a note.
-  private func check(json word: Word, of parsed: CommandTable.Parsed?) throws(Difference) -> Difference? {
-    if let command = BashText([word]).expansions.first(where: Self.isCommand) {
-      throw Self.difference(for: command, in: word)
-    }
-    do {
-      try Self.checkIsOneWord(word)
-      return try check(word, of: parsed)
-    } catch {
-      var difference = Difference.unquotedJSON(word)
-      if word.template != nil {
-        difference.remedy = "put the JSON in double quotes, and escape its own quotes"
-      }
-      return difference
-    }
-  }
-
   /// - Parameter parsed: nil if the word is not an argument of a valid command.
-  private func check(_ word: Word, of parsed: CommandTable.Parsed?) throws(Difference) -> Difference? {
+  private func check(_ word: Word, of parsed: CommandTable.Parsed?) throws(Difference) {
     func refuse(_ syntax: String) -> Difference { Difference(syntax: syntax, word: word) }
     let text = BashText([word])
     if let unsupported = text.expansions.first(where: { !$0.hasPrefix("$'") }) {  // etch supports `$'…'` quoting.
@@ -139,15 +117,13 @@ struct BashAgreement {
       }
       throw difference
     }
-    return nil
   }
 
-  /// Checks a value with variables. Unquoted spaces only get a note, since an error could stop a script halfway.
+  /// Checks a value with variables. It may have unquoted spaces, since an error could stop a script halfway.
   private func check(
     value word: Word, _ text: BashText, at argumentIndex: Int, of parsed: CommandTable.Parsed
-  ) throws(Difference) -> Difference? {
-    let value: Word
-    do { value = try expanded(word) } catch { return error }
+  ) throws(Difference) {
+    guard let value = try? expanded(word) else { return }
     let isSplit = unquotedValues(in: text).contains(where: Self.isBlank)
     let pieces = isSplit ? value.bytes.split(whereSeparator: Self.isBlank) : [value.bytes[...]]
     let reader = FlagReader(flags: parsed.command.flags + GlobalFlags.all, commandName: nil)
@@ -155,14 +131,11 @@ struct BashAgreement {
     {
       throw .flagInVariable(word)
     }
-    var difference = splitting(of: word, text, into: value)
     // Refuse an unquoted empty value: Bash would drop it and etcdctl would fail, but etch would overwrite the key.
-    if var difference, value.bytes.isEmpty {
+    if value.bytes.isEmpty, var difference = splitting(of: word, text, into: value) {
       difference.remedy = "give the variable a value, or put it in double quotes to store an empty one"
       throw difference
     }
-    difference?.remedy = "put the variable in double quotes"
-    return difference
   }
 
   /// Why Bash would not pass the value on as one argument; nil if it would.

@@ -45,11 +45,6 @@ struct PastedTail {
     laterCommands.contains { SystemLine.stateBuiltins.contains($0.name) || ($0.call.isEmpty && !$0.words.isEmpty) }
   }
 
-  /// True if `||` follows a redirection, as in `> log || true`. It then sees the status of `cat`, not of the command.
-  var handlesFailure: Bool {
-    sign.sign != .pipe && line.commands.contains { $0.separator == "||" && $0.name != "exit" }
-  }
-
   /// The commands after `;`, `&&` and `||`. Those in a pipeline or in parentheses run in subshells, and are left out.
   private var laterCommands: [SystemCommand] { line.commands.filter { !$0.isInSubshell && !$0.separator.isEmpty } }
 }

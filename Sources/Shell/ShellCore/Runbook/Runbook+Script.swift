@@ -1,5 +1,4 @@
 import ShellLanguage
-import ShellTerminal
 import Vocabulary
 
 // A script may mix etch's own lines with lines that were written for a system shell, such as `etcdctl put /a 1`.
@@ -13,8 +12,6 @@ extension Runbook {
   private static let changingCommands: Set = ["cd", "cp", "mv", "rm", "set"]
   /// The commands that mean the same in etch and in Bash.
   private static let sharedCommands: Set = ["echo", "exit", "sleep"]
-  /// A failing line that begins with one of these can only be from a shell script.
-  private static let shellKeywords: Set = ["if", "for", "while", "until", "case", "function", "trap", "[", "[["]
 
   /// Classifies a script's statement, and parses the command that it stands for.
   package func read(_ statement: Statement) -> (line: Line, kind: LineKind) {
@@ -50,9 +47,7 @@ extension Runbook {
     try await check(line, of: kind)
     switch kind {
     case .own, .compound:
-      if let error = line.usageError, let explained = explaining(error, ifMeantForBash: line) {
-        throw explained
-      }
+      if case .own = kind, let error = errorWithSystemMeaning(of: line) { throw error }
       if let refusal = refusal(ofBashCommandIn: line) {
         if isShellScript { throw refusal }
         pendingRefusal = pendingRefusal ?? refusal
@@ -104,7 +99,6 @@ extension Runbook {
     if tail.changesShell {
       return "a separate shell runs the rest of this line, so it has no effect on the following lines"
     }
-    if tail.handlesFailure { return "`||` does not apply to this command, so the script stops if the command fails" }
     guard !pasted.isForEtcdctl, let parsed = try? line.command.get(), parsed.command.name == "get", parsed.flags.isEmpty
     else { return nil }
     return "in a script, `etch get` passes on only the value, without the key"
@@ -117,38 +111,22 @@ extension Runbook {
     if opensBlock || line.statement.words.contains(where: { $0.isKeyword("exit") }) { mayBeInBlock = true }
   }
 
-  /// Adds an explanation to the error if the line seems to be written for Bash; otherwise returns nil.
-  private func explaining(_ original: ShellError, ifMeantForBash line: Line) -> ShellError? {
+  /// The error of a line such as `rm -rf work`, whose own remedy would lead to keys although it may be about local files.
+  private func errorWithSystemMeaning(of line: Line) -> ShellError? {
     let words = line.statement.words
     let name = words[0].text
-    var error = original
-    let setsOption = name == "set" && words.dropFirst().first?.text.wholeMatch(of: /-[a-zE]+;?/) != nil
-    if setsOption || Self.shellKeywords.contains(name) {
-      error.cause = "etch does not support Bash's `\(name)`"
-      guard ["for", "while", "until"].contains(name) else {
-        let ownWay = isShellScript ? nil : CommandSpelling.first(matching: words)?.remedy
-        return error.advising(ownWay ?? generalRemedy)
-      }
-      // Replace the error, which may be about the loop's variable, with one that leads to `each`.
-      var unknown = session.table.unknownCommand(words[0])
-      unknown.cause = error.cause
-      return unknown
+    guard var error = line.usageError, line.mistake == nil, !line.failsForAnyValues(with: error) else { return nil }
+    if name == "set", words.dropFirst().first?.looksLikeFlag == true {  // As in `set -euo pipefail`.
+      return CommandSpelling.first(matching: words)?.remedy.map(error.advising)
     }
-    guard isShellScript else { return nil }
-    // The error's own remedy leads to a command for keys, but the line may be about local files.
-    let systemRemedy = "to run the system's `\(name)`, put ! before it"
-    let isProgram = session.variables.findsProgram(name) && !SystemLine.stateBuiltins.contains(name)
-    if Self.conflictingCommands.contains(name) {
-      error.cause = error.cause ?? "this is etch's own `\(name)`, and not the system's"
-      return isProgram ? error.advising("\(systemRemedy); for etch's, see `help \(name)`") : error
-    }
-    if session.table.beginsCommand(name) { return nil }
-    let isPlainWord = name.allSatisfy(\.isLetter) && !SystemLine.stateBuiltins.contains(name)
-    if isPlainWord, !ChildProcess.isInstalled(name) { return nil }  // Probably a mistyped etch command.
-    error.cause = error.cause ?? "etch does not support a system shell's other commands and assignments"
-    if CommandSpelling.first(matching: words) != nil { return isProgram ? error.advising(systemRemedy) : error }
-    let isPlainAssignment = !error.commands.isEmpty && agreement.isExact(line)
-    return isPlainAssignment ? error : error.advising(generalRemedy)
+    // After a `!`, the system shell would also run any etch command that follows a separator.
+    guard Self.conflictingCommands.contains(name) || !session.table.beginsCommand(name),
+      !SystemLine.stateBuiltins.contains(name), session.variables.findsProgram(name),
+      !words.contains(where: { $0.joinsCommands || $0.endsInSemicolon })
+    else { return nil }
+    let ownWay = error.remedy.map { "; otherwise, \($0)" } ?? ""
+    error.remedy = "to run the system's `\(name)`, put ! before it\(ownWay)"
+    return error
   }
 
   /// The warning for a valid etch line that would do something else in Bash; nil for any other line.
@@ -160,7 +138,7 @@ extension Runbook {
     else { return nil }
     if Self.sharedCommands.contains(name) {
       let hasEchoOption = ["-n", "-e", "-E", "-ne", "-en"].contains(parsed.words.first?.text)
-      if !hasEchoOption, line.mistake == nil, agreement.isExact(line) { return nil }
+      if !hasEchoOption, line.mistake == nil, (try? agreement.check(line)) != nil { return nil }
     } else if parsed.command.runsSystemLine {
       // Only `! COMMAND` with a space needs the note, because in Bash that negates the exit status.
       guard parsed.words.first?.text.hasPrefix(" ") == true else { return nil }

@@ -60,12 +60,7 @@ package struct Runbook: Sendable {
       throw BashAgreement.Difference(syntax: "the condition, loop or function above this line", word: first)
     }
     for word in pasted.removedWords { try BashAgreement.checkIsOneWord(word) }
-    if let difference = try agreement.check(line) {
-      try session.notePossibleMistake(
-        Warning(
-          "Bash would store another value, because of \(difference.syntax)",
-          remedy: difference.remedy, at: difference.word, repetition: .once))
-    }
+    try agreement.check(line)
     let requested = try PastedConnection(
       environment: pasted.environment, flags: pasted.connectionFlags, in: connected ?? session,
       exported: session.script.exported, expand: expanded)

@@ -1,5 +1,4 @@
 import ShellInput
-import ShellLanguage
 
 /// Script checks that a higher-level module implements, because they need code that ShellCore can't import.
 package protocol ScriptReviewer: Sendable {
@@ -7,7 +6,4 @@ package protocol ScriptReviewer: Sendable {
   ///
   /// - Returns: the exit status.
   func preflight(_ readers: [ScriptReader], in session: Session) async -> Int32
-
-  /// If the statement uses syntax that works only at the prompt, adds its script equivalent to the error.
-  func advising(_ error: ShellError, about statement: Statement, in session: Session) -> ShellError
 }

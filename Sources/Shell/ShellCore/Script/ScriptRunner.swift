@@ -241,11 +241,6 @@ package struct ScriptRunner {
       throw request
     } catch {
       if interpreter == nil, !isStartupFile { session.recordFailure(of: line) }
-      var error = error
-      if let lineError = error as? ShellError, interpreter == nil, pasted == nil, let reviewer = session.script.reviewer
-      {
-        error = reviewer.advising(lineError, about: statement, in: session)
-      }
       outcome.hasLineFailed = true
       end(statement, with: line.masked(explained(error), in: session), &outcome)
     }
@@ -280,13 +275,6 @@ package struct ScriptRunner {
   }
 
   private func report(_ error: ShellError, in statement: Statement, _ outcome: inout Outcome) {
-    var error = error
-    if let remedy = LaunchAdvice.remedy(forScriptNamed: reader.name),
-      !session.table.beginsCommand(statement.words.first?.text ?? "")
-    {
-      error.remedy = remedy
-      error.commands = []
-    }
     let text = session.describe(error, isEtcdctlLine: outcome.isInEtcdctlLine).drop { $0 == " " }
     session.console.writeErrorLine(errorPrefix(error, statement) + text)
     session.script[\.lastFailure] = error

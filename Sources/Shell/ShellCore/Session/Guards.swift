@@ -132,7 +132,7 @@ package struct Guards {
     case .session where session.mode == .oneShot:
       throw ShellError(
         "\(command.name) works only at the prompt and in scripts",
-        remedy: LaunchAdvice.remedy(forSessionCommand: command.name), status: ExitStatus.unsupported)
+        remedy: "to run it in a session, use `etch -c COMMAND -c COMMAND`", status: ExitStatus.unsupported)
     default: break
     }
   }

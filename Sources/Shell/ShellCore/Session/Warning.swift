@@ -91,9 +91,6 @@ extension Session {
   /// Prints a note that only informs. It never changes the exit status.
   package func note(_ note: Warning) { show(note.asNote) }
 
-  /// Like ``warn(_:)``, but does nothing when running as etcdctl or etcdutl, whose exact output scripts expect.
-  package func warnUnlessEtcdctl(_ warning: Warning) throws(ShellError) { if program == .etch { try warn(warning) } }
-
   /// Prints a warning about something that has already happened. With `--warnings-as-errors`, the running or the
   /// next command fails, or else the session does.
   package func warnAfterwards(_ warning: Warning) {

@@ -344,7 +344,7 @@ extension CommandTable.Parsed {
     let message = "\(command.name) does not take \(argument)"
     var error = ShellError.badArguments(message, at: extra).copyingEtcdctl(command.arityMessage)
     if let separator = commandSeparator {
-      error.remedy = remedy(forSeparator: separator.text)
+      error.remedy = ShellError.remedy(forSeparator: separator.text)
     } else {
       error.usage = command.usage
       if mayLackQuotes { error.remedy = "quote any argument that contains spaces" }

@@ -32,13 +32,9 @@ extension CommandTable {
       return unknown(remedy: "to connect to a cluster, \(way)")
     }
     // Look for etch's equivalent, in case the word is another tool's command, such as `cat` or `ping`.
-    let spelling = CommandSpelling.first(matching: [word] + arguments)
+    if let remedy = CommandSpelling.first(matching: [word] + arguments)?.remedy { return unknown(remedy: remedy) }
     var names = HelpTopics.commands(for: word.text)
     if names.isEmpty, let similar { names = [similar] }
-    let resemblesCommand = spelling?.usage != nil || !names.isEmpty
-    if let remedy = LaunchAdvice.remedy(forCommand: word, resemblesCommand: resemblesCommand) ?? spelling?.remedy {
-      return unknown(remedy: remedy)
-    }
     let list = names.dropLast().joined(separator: ", ") + (names.count > 1 ? " or " : "") + (names.last ?? "")
     return unknown(remedy: names.isEmpty ? "use `help` to list the commands" : "did you mean \(list)?")
   }

@@ -1,7 +1,4 @@
-import Essentials
-import EtcdAPI
 import EtcdClient
-import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage
@@ -65,13 +62,8 @@ struct PromptInterpreter: Sendable {
     }
   }
 
-  private func run(_ typed: Translation) async throws {
-    if try await updateEnvironment(typed) { return }
-    var command = typed
-    if let words = await KubectlSpelling.translateCustomResource(typed.original.commandWords, in: session.etcd) {
-      command.meaning = .command
-      command.line = session.translator.translate(command: typed.original.replacingCommand(with: words)).line
-    }
+  private func run(_ command: Translation) async throws {
+    if try await updateEnvironment(command) { return }
     try refuseMisplacedCommands(in: command)
     try refuseMissingKey(in: command)
     let mayBeFromRunbook = command.pasted != nil || !command.isChanged  // A pasted or untranslated line.
@@ -99,10 +91,6 @@ struct PromptInterpreter: Sendable {
       // Don't offer a correction that skips confirmation. `--yes` was removed, but may remain in an alias or in `-ry`.
       if session.translator.translate(command: corrected).skipsConfirmation { throw error }
       throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])
-    } catch let error as ShellError where error.status == ExitStatus.conditionFailed {  // As for a missing key.
-      guard let listing = await resourceListing(for: command.typed) else { throw error }
-      showTranslation(listing)
-      try await session.run(listing)
     }
   }
 
@@ -128,18 +116,6 @@ struct PromptInterpreter: Sendable {
     guard let pasted = command.pasted else { return try await session.run(line, on: nil) }
     let isForEtcdctl = pasted.isForEtcdctl && command.pipedPut == nil  // Only etch has `| put KEY`.
     try await runbook.runAtTopLevel { try await session.run(line.pasted(asEtcdctl: isForEtcdctl), on: nil) }
-  }
-
-  /// Returns the listing that a kubectl user means by `get pods` or `get members`. Called if there is no such key.
-  private func resourceListing(for statement: Statement) async -> Statement? {
-    let words = statement.words
-    guard words.count == 2, words[0].isKeyword("get"), words[1].origin == .bare, session.viewpoint.directory.isEmpty
-    else { return nil }
-    if words[1].text == "members" { return Statement(words: [Word("member"), Word("list")]) }
-    guard let directory = await KubectlSpelling.directory(of: words[1].text, in: session.etcd) else { return nil }
-    let request = RangeRequest(KeyRange(prefix: Data(directory.utf8))) { $0.countOnly = true }
-    guard let count = try? await session.etcd.range(request).count, count > 0 else { return nil }
-    return Statement(words: [Word("ls"), Word("-r"), Word(directory)])
   }
 
   /// Reconnects a lost SSH tunnel before a command runs, when ssh can use the terminal to ask for a password.

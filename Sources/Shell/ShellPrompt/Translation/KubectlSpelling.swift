@@ -1,10 +1,6 @@
-import Essentials
-import EtcdAPI
-import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage
-import StoredValues
 
 /// Translates `kubectl get` and `kubectl describe` to reads of the keys in which Kubernetes stores its objects.
 enum KubectlSpelling {
@@ -33,12 +29,10 @@ enum KubectlSpelling {
     (["storageclasses", "storageclass", "sc"], "storageclasses", false),
     (["clusterroles", "clusterrole"], "clusterroles", false),
     (["clusterrolebindings", "clusterrolebinding"], "clusterrolebindings", false),
-    (["customresourcedefinitions", "crds", "crd"], definitionDirectory, false),
+    (["customresourcedefinitions", "crds", "crd"], "apiextensions.k8s.io/customresourcedefinitions", false),
     (["namespaces", "namespace", "ns"], "namespaces", false),
     (["nodes", "node", "no"], "minions", false),
   ]
-
-  private static let definitionDirectory = "apiextensions.k8s.io/customresourcedefinitions"
 
   private static let namespace = Flag.text("namespace", short: "n", default: "default", "")
   private static let allNamespaces = Flag.bool("all-namespaces", short: "A", "")
@@ -49,13 +43,6 @@ enum KubectlSpelling {
       parameters: [Parameter("resource", .text), Parameter("name", .text, optional: true)],
       flags: [namespace, allNamespaces, output], run: { _ in })
   ])
-
-  /// The directory with all objects of a type such as `pods`.
-  static func directory(of type: String, in etcd: any Etcd) async -> String? {
-    var resource = resources.first { $0.names.contains(type) }
-    if resource == nil { resource = await customResource(named: type, in: etcd) }
-    return resource.map { "/registry/\($0.directory)/" }
-  }
 
   static func translate(_ words: [Word]) -> Rewrite? {
     // Translate `log deploy web -n shop` as a `get`, then put `log` back. Skip `-n 5`, which is a count.
@@ -69,31 +56,6 @@ enum KubectlSpelling {
     guard let request = request(in: words), let resource = resources.first(where: { $0.names.contains(request.type) })
     else { return nil }
     return Rewrite(words: translate(request, for: resource), reason: "etch reads the keys that Kubernetes stores")
-  }
-
-  /// Translates a read of a custom resource. Without a namespace flag, `get A B` is left alone: it reads a key range.
-  static func translateCustomResource(_ words: [Word], in etcd: any Etcd) async -> [Word]? {
-    guard let request = request(in: words), !resources.contains(where: { $0.names.contains(request.type) }),
-      words[0].text != "get" || request.flags.isGiven(namespace) || request.flags[allNamespaces],
-      let resource = await customResource(named: request.type, in: etcd)
-    else { return nil }
-    return translate(request, for: resource)
-  }
-
-  private static func customResource(named type: String, in etcd: any Etcd) async -> Resource? {
-    if type.contains("/") { return nil }
-    var scan = KeyScan(KeyRange(prefix: Data("/registry/\(definitionDirectory)/".utf8)), on: etcd, at: 0) {}
-    while let page = try? await scan.next() {
-      for spec in page.compactMap({ KubernetesObject($0.value)?.document["spec"] }) {
-        guard let names = spec["names"], let plural = names["plural"]?.string, let group = spec["group"]?.string else {
-          continue
-        }
-        let aliases = ([names["singular"]] + (names["shortNames"]?.items ?? [])).compactMap { $0?.string }
-        let allNames = Set([plural, "\(plural).\(group)"] + aliases)
-        if allNames.contains(type) { return (allNames, "\(group)/\(plural)", spec["scope"]?.string == "Namespaced") }
-      }
-    }
-    return nil
   }
 
   private struct Request {

@@ -48,10 +48,6 @@ struct Translator: Sendable {
   func translate(command typed: Statement) -> Translation {
     let kind = LineKind(typed, table, settings, exported: exported)
     var translation = Translation(typed: typed, kind: kind, line: parse(kind.pasted?.statement ?? typed))
-    if let separated = translation.original.withOperatorsSeparated {
-      translation.line = parse(separated)
-      translation.reasons.append("an operator needs spaces around it")
-    }
     let statement = translation.statement.withoutTrailingSemicolon
     if let misread = MisreadCommand.correction(of: statement) {
       translation.meaning = misread.meaning
