@@ -149,6 +149,8 @@ let package = Package(
       .target(name: "ManualPages"),
       .target(
         name: "ShellLanguage", dependencies: ["Essentials", "GoText", "JSONSyntax", "EtcdAPI", "Platform"]),
+      .target(name: "SystemShell", dependencies: ["GoText", "Platform", "ShellLanguage"]),
+      .target(name: "ShellSyntax", dependencies: ["ShellLanguage", "SystemShell"]),
       .target(name: "Vocabulary", dependencies: ["ShellLanguage"]),
       .target(
         name: "StoredValues",
@@ -165,7 +167,7 @@ let package = Package(
         dependencies: ["Platform", "EtcdAPI", "LineEditing", "ShellLanguage", "ShellOutput", "Essentials"]),
       .target(
         name: "ShellInput",
-        dependencies: ["Platform", "Documents", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal"]),
+        dependencies: ["Platform", "Documents", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal", "ShellSyntax"]),
       .target(
         name: "ShellFlags",
         dependencies: [
@@ -185,18 +187,10 @@ let package = Package(
         ]),
       .target(
         name: "ShellCore",
-        dependencies: [
-          "Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing", "Diagnosis",
-          "ShellLanguage", "ShellOutput", "ShellTerminal", "StoredValues", "ShellInput", "ShellFlags", "Connections",
-          "Vocabulary",
-        ]),
+        dependencies: ["Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing", "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "StoredValues", "ShellInput", "ShellFlags", "Connections", "Vocabulary", "ShellSyntax", "SystemShell"]),
       .target(
         name: "KeyCommands",
-        dependencies: [
-          "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal",
-          "Platform", "JSONSyntax", "ShellCore", "Documents", "StoredValues", "ShellInput", "ShellFlags",
-          "KeyFileFormats", "RegularExpressions",
-        ]),
+        dependencies: ["Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal", "Platform", "JSONSyntax", "ShellCore", "Documents", "StoredValues", "ShellInput", "ShellFlags", "KeyFileFormats", "RegularExpressions", "ShellSyntax"]),
       .target(
         name: "ClusterCommands",
         dependencies: [
@@ -218,18 +212,10 @@ let package = Package(
         ]),
       .target(
         name: "ShellPrompt",
-        dependencies: [
-          "Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "EtcdClient", "Diagnosis", "LineEditing",
-          "ShellLanguage", "StoredValues", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "Connections",
-          "ShellCore", "KeyCommands", "ShellHelp", "Vocabulary",
-        ]),
+        dependencies: ["Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "EtcdClient", "Diagnosis", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore", "KeyCommands", "ShellHelp", "Vocabulary", "ShellSyntax", "SystemShell"]),
       .target(
         name: "EtcdShell",
-        dependencies: [
-          "Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage",
-          "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse", "EtcdClient",
-          "ShellInput", "ShellFlags", "Connections", "ShellHelp", "ShellPrompt", protobuf,
-        ])
+        dependencies: ["Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse", "EtcdClient", "ShellInput", "ShellFlags", "Connections", "ShellHelp", "ShellPrompt", "ShellSyntax", "SystemShell", protobuf])
     ),
     [
       .executableTarget(
@@ -264,11 +250,7 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellTestSupport",
-        dependencies: [
-          "ProtobufWire", "GoText", "Documents", "EtcdAPI", "EtcdServer", "Recovery", "EmbeddedCluster", "Keyspace",
-          "EtcdClient", "LineEditing", "ShellLanguage", "StoredValues", "ShellOutput", "ShellTerminal", "ShellInput",
-          "Connections", "ShellCore", "KeyCommands", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport", protobuf,
-        ])
+        dependencies: ["ProtobufWire", "GoText", "Documents", "EtcdAPI", "EtcdServer", "Recovery", "EmbeddedCluster", "Keyspace", "EtcdClient", "LineEditing", "ShellLanguage", "StoredValues", "ShellOutput", "ShellTerminal", "ShellInput", "Connections", "ShellCore", "KeyCommands", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport", "ShellSyntax", protobuf])
     ),
     tests(
       "Support",
@@ -346,10 +328,7 @@ let package = Package(
       "Client",
       .testTarget(
         name: "KeyspaceTests",
-        dependencies: [
-          "etch", "EtcdAPI", "EtcdServer", "Keyspace", "ShellLanguage", "ShellFlags", "ShellCore", "ShellPrompt",
-          "EtcdShell", "TestSupport", "ShellTestSupport", protobuf,
-        ]),
+        dependencies: ["etch", "EtcdAPI", "EtcdServer", "Keyspace", "ShellLanguage", "ShellFlags", "ShellCore", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", protobuf]),
       .testTarget(
         name: "EtcdClientTests",
         dependencies: [
@@ -365,7 +344,8 @@ let package = Package(
         name: "LineEditingTests",
         dependencies: ["Platform", "LineEditing", "LineEditingDemo", "CEditline", "TestSupport"]),
       .testTarget(
-        name: "ShellLanguageTests", dependencies: ["ShellLanguage", "Platform", "GoText", "TestSupport"]),
+        name: "ShellLanguageTests", dependencies: ["ShellLanguage", "Platform", "GoText", "TestSupport", "ShellSyntax"]),
+      .testTarget(name: "ShellSyntaxTests", dependencies: ["TestSupport", "EtcdShell", "ShellCore", "ShellLanguage", "ShellSyntax", "SystemShell"]),
       .testTarget(name: "VocabularyTests", dependencies: ["ShellLanguage", "Vocabulary", "ShellCore", "EtcdShell"]),
       .testTarget(
         name: "StoredValuesTests",
@@ -374,15 +354,12 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellOutputTests",
-        dependencies: ["GoText", "Documents", "EtcdAPI", "ShellLanguage", "StoredValues", "ShellOutput", "TestSupport"]),
+        dependencies: ["GoText", "Documents", "EtcdAPI", "ShellLanguage", "StoredValues", "ShellOutput", "TestSupport", "ShellSyntax"]),
       .testTarget(
         name: "ShellTerminalTests",
-        dependencies: [
-          "etch", "EtcdServer", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellCore", "EtcdShell",
-          "TestSupport", "ShellTestSupport",
-        ]),
+        dependencies: ["etch", "EtcdServer", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellCore", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax"]),
       .testTarget(name: "ShellInputTests", dependencies: ["etch", "ShellInput", "TestSupport"]),
-      .testTarget(name: "ShellFlagsTests", dependencies: ["ShellLanguage", "ShellFlags", "ShellCore", "EtcdShell"]),
+      .testTarget(name: "ShellFlagsTests", dependencies: ["ShellLanguage", "ShellFlags", "ShellCore", "EtcdShell", "ShellSyntax"]),
       .testTarget(
         name: "ConnectionsTests",
         dependencies: [
@@ -397,25 +374,13 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellCoreTests",
-        dependencies: [
-          "etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "Diagnosis", "ShellLanguage", "ShellOutput",
-          "ShellTerminal", "ShellInput", "ShellFlags", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell",
-          "TestSupport", "ShellTestSupport", protobuf,
-        ], exclude: ["Secrets.tsv", "SecretsInDocuments.tsv"]),
+        dependencies: ["etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "SystemShell", protobuf], exclude: ["Secrets.tsv", "SecretsInDocuments.tsv"]),
       .testTarget(
         name: "KeyCommandsTests",
-        dependencies: [
-          "etch", "ProtobufWire", "Documents", "EtcdAPI", "EtcdServer", "Keyspace", "EtcdClient", "ShellLanguage",
-          "StoredValues", "ShellOutput", "ShellInput", "ShellCore", "KeyCommands", "ClusterCommands", "EtcdShell",
-          "TestSupport", "ShellTestSupport", protobuf,
-        ]),
+        dependencies: ["etch", "ProtobufWire", "Documents", "EtcdAPI", "EtcdServer", "Keyspace", "EtcdClient", "ShellLanguage", "StoredValues", "ShellOutput", "ShellInput", "ShellCore", "KeyCommands", "ClusterCommands", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", protobuf]),
       .testTarget(
         name: "ClusterCommandsTests",
-        dependencies: [
-          "etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "EtcdClient", "Diagnosis", "ShellLanguage",
-          "ShellOutput", "ShellTerminal", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell", "TestSupport",
-          "ShellTestSupport", protobuf,
-        ]),
+        dependencies: ["etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "EtcdClient", "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", protobuf]),
       .testTarget(
         name: "BrowseTests",
         dependencies: [
@@ -430,21 +395,14 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellPromptTests",
-        dependencies: [
-          "etch", "EtcdAPI", "EtcdServer", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellCore",
-          "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport",
-        ], exclude: ["Highlights.txt", "Hints.txt"]),
+        dependencies: ["etch", "EtcdAPI", "EtcdServer", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellCore", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax"], exclude: ["Highlights.txt", "Hints.txt"]),
       .testTarget(
         name: "EtcdShellTests",
-        dependencies: [
-          "etch", "Platform", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "ShellLanguage", "ShellOutput",
-          "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore", "ShellHelp", "ShellPrompt",
-          "EtcdShell", "TestSupport", "ShellTestSupport", protobuf,
-        ],
+        dependencies: ["etch", "Platform", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "SystemShell", protobuf],
         exclude: [
           "BadInput.txt", "ClusterStories.txt", "CommandTable/Formats.txt", "CommandTable/Modes.txt",
           "Launch/IsolationStories.txt", "Launch/LaunchStories.txt", "Released.txt", "Scripts/ChildProgramStories.txt",
-          "Scripts/ScriptStories.txt", "Stories.txt",
+          "Scripts/ScriptStories.txt", "Stories.txt", "TextRules.txt",
         ])
     ),
     tests(
@@ -466,13 +424,7 @@ let package = Package(
 // The tests against other programs. Plain `swift test` leaves them out, so that it runs the same tests on every machine.
 let interopTests = Target.testTarget(
   name: "InteropTests",
-  dependencies: [
-    "etch", "Platform", "Documents", "DiskIO", "BoltFile", "EtcdAPI", "GRPCWire", "TransportSecurity", "AccessControl",
-    "EtcdState", "EtcdServer", "PeerTransport", "EtcdServices", "Keyspace", "EtcdClient", "LineEditing",
-    "ShellLanguage", "ShellTerminal", "Connections", "ShellCore", "ShellHelp", "ShellPrompt", "EtcdShell",
-    "TestSupport", "GRPCTestSupport", "ServerTestSupport", "ShellTestSupport", protobuf, nioCore, nioPosix, nioSSL,
-    x509,
-  ],
+  dependencies: ["etch", "Platform", "Documents", "DiskIO", "BoltFile", "EtcdAPI", "GRPCWire", "TransportSecurity", "AccessControl", "EtcdState", "EtcdServer", "PeerTransport", "EtcdServices", "Keyspace", "EtcdClient", "LineEditing", "ShellLanguage", "ShellTerminal", "Connections", "ShellCore", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport", "GRPCTestSupport", "ServerTestSupport", "ShellTestSupport", "ShellSyntax", protobuf, nioCore, nioPosix, nioSSL, x509],
   exclude: [
     "Kubernetes/objects.yaml",
     "ServerSessions/README.md", "ServerSessions/etcdctl", "ShellTranscripts/README.md",

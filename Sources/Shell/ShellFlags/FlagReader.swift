@@ -9,6 +9,8 @@ package struct FlagReader {
   package var takesValue = false
   /// Flags that are accepted, but never suggested in errors.
   package var unlistedFlags: [Flag] = []
+  /// True to pass over the values of flags, which may still have variables.
+  package var skipsValues = false
 
   private static let dashAdvice = "if a key or value begins with a dash, put -- before it"
 
@@ -23,7 +25,9 @@ package struct FlagReader {
     position += 1
     try forEachFlag(in: word) { flag, inlineValue throws(ShellError) in
       do throws(ShellError) {
-        if let inlineValue {
+        if skipsValues, flag.kind != .bool || inlineValue != nil {
+          if inlineValue == nil, flag.valueIfOmitted == nil { position = min(position + 1, words.endIndex) }
+        } else if let inlineValue {
           try values.set(flag, to: Array(inlineValue), word: word)
         } else if flag.kind == .bool {
           values.switchOn(flag, word: word)

@@ -42,9 +42,9 @@ package final class OneShotInput: LineInput {
   package func remainingBytes() async throws -> [UInt8]? {
     var bytes = reader.takeUnread()
     while let piece = try await pieces.next(beforeWaiting: {}) {
-      guard bytes.count + piece.count <= Tokenizer.statementLimit else {
+      guard bytes.count + piece.count <= statementLimit else {
         throw ShellError(
-          "the input is longer than \(Tokenizer.statementLimit >> 20) MiB",
+          "the input is longer than \(statementLimit >> 20) MiB",
           cause: "by default, etcd accepts requests of up to 1.5 MiB (set by the server's --max-request-bytes)")
       }
       bytes += piece

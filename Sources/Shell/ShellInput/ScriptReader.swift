@@ -1,6 +1,7 @@
 import Documents
 import Platform
 import ShellLanguage
+import ShellSyntax
 import Synchronization
 
 /// Reads a script's statements, and raw lines for commands such as `txn` that consume the lines after them.
@@ -61,6 +62,12 @@ package final class ScriptReader: LineInput {
       text.withLock { $0 }.map { ScriptReader(name: name, text: $0, line: line) }
     }
     state.withLock { $0 = State(tokenizer: Tokenizer(line: line, isTyped: isTyped)) }
+  }
+
+  /// Reads a text that is already decoded, so that ``bufferedStatement()`` returns all of its statements.
+  package convenience init(name: String, completeText: [UInt8]) {
+    self.init(name: name) { _ in nil }
+    state.withLock { $0 = State(input: completeText, isAtEnd: true) }
   }
 
   /// Sets how `!` lines and lines that end in an operator are tokenized. Call this before reading statements.
@@ -229,11 +236,11 @@ package final class ScriptReader: LineInput {
   private func checkLineLength() throws(ShellError) {
     let (isTooLong, line) = state.withLock { state in
       let rest = state.input[state.position...]
-      return (rest.count > Tokenizer.statementLimit && !"{[".utf8.contains(rest.first!), state.lineNumber)
+      return (rest.count > statementLimit && !"{[".utf8.contains(rest.first!), state.lineNumber)
     }
     guard isTooLong else { return }
     throw ShellError(
-      "line \(line) of \(name) is longer than \(Tokenizer.statementLimit >> 20) MiB", status: ExitStatus.invalidInput)
+      "line \(line) of \(name) is longer than \(statementLimit >> 20) MiB", status: ExitStatus.invalidInput)
   }
 
   package func nextLine(prompt: String) async throws -> [UInt8]? {
@@ -254,7 +261,7 @@ package final class ScriptReader: LineInput {
         guard state.isAtEnd else { return (nil, false) }
         state.position = state.input.count
         if !rest.isEmpty { state.endsWithoutNewline = true }
-        return (rest.isEmpty ? nil : Array(rest), true)
+        return (rest.isEmpty ? nil : Array(rest.dropLast(rest.last == UInt8(ascii: "\r") ? 1 : 0)), true)
       }
       if line != nil || isDone { return line }
       try checkLineLength()

@@ -4,7 +4,7 @@ import JSONSyntax
 ///
 /// If the first line leaves a bracket open, the second line is either more JSON or the next command. It counts as JSON
 /// if it begins with a JSON value or a closing bracket.
-struct JSONExtent {
+package struct JSONExtent {
   /// True if the JSON must not continue past a line break.
   private let endsWithLine: Bool
   private var nesting = JSONNesting()
@@ -12,20 +12,20 @@ struct JSONExtent {
   /// The first bytes after the first bracket, without spaces: enough to tell if a value begins there.
   private var beginning: [UInt8] = []
   /// The bytes read so far of a possible `true`, `false` or `null` that begins the second line.
-  private(set) var literal: [UInt8] = []
+  package private(set) var literal: [UInt8] = []
   /// True once the second line has been accepted as part of the JSON.
-  private(set) var spansLines = false
+  package private(set) var spansLines = false
 
-  init(endsWithLine: Bool = false) { self.endsWithLine = endsWithLine }
+  package init(endsWithLine: Bool = false) { self.endsWithLine = endsWithLine }
 
-  static func begins(with byte: UInt8?) -> Bool { byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") }
+  package static func begins(with byte: UInt8?) -> Bool { byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") }
 
   private static let longestLiteralLength = "false".utf8.count
   private static let literals = ["true", "false", "null"].map { Array($0.utf8) }
 
   /// Returns true if `byte` can be the next byte of the JSON text. Only NUL, line breaks and the start of the second
   /// line are checked. A line break is accepted outside strings, if the text so far begins like JSON.
-  func continues(with byte: UInt8) -> Bool {
+  package func continues(with byte: UInt8) -> Bool {
     if byte == 0 { return false }
     if hasCompleteLiteral { return Self.isBlank(byte) || ",]}".utf8.contains(byte) }
     if !literal.isEmpty { return Self.literals.contains { $0.starts(with: literal + [byte]) } }
@@ -49,7 +49,7 @@ struct JSONExtent {
   private static func isBlank(_ byte: UInt8) -> Bool { " \t\r\n".utf8.contains(byte) }
 
   /// Reads the next byte, beginning with the first bracket. Returns true if it closes that bracket.
-  mutating func consume(_ byte: UInt8) -> Bool {
+  package mutating func consume(_ byte: UInt8) -> Bool {
     let isBlank = Self.isBlank(byte)
     if !literal.isEmpty, !hasCompleteLiteral {
       literal.append(byte)
@@ -67,7 +67,7 @@ struct JSONExtent {
   }
 
   /// Returns the position after the JSON object or array that begins at `start`; nil if there is none.
-  static func end(in bytes: [UInt8], from start: Int) -> Int? {
+  package static func end(in bytes: [UInt8], from start: Int) -> Int? {
     guard let end = closing(in: bytes, from: start) else { return nil }
     let text = Array(bytes[start..<end])
     guard resemblesJSON(text) || Word.Template(json: text) != nil else { return nil }
@@ -75,11 +75,11 @@ struct JSONExtent {
   }
 
   /// Returns the position after the bracket that closes the one at `start`.
-  static func closing(in bytes: [UInt8], from start: Int) -> Int? {
+  package static func closing(in bytes: [UInt8], from start: Int) -> Int? {
     var extent = JSONExtent()
     return bytes[start...].firstIndex { extent.consume($0) }.map { $0 + 1 }
   }
 
   /// True if the text looks like JSON. Minor syntax errors are tolerated, because the text is stored as typed.
-  static func resemblesJSON(_ bytes: [UInt8]) -> Bool { JSONScanner.resemblesJSON(bytes[...]) }
+  package static func resemblesJSON(_ bytes: [UInt8]) -> Bool { JSONScanner.resemblesJSON(bytes[...]) }
 }

@@ -38,7 +38,7 @@ struct JSONFiller {
 
 extension Word.Template {
   /// Tells whether text with a `$` is JSON as it stands, or only once its variables are replaced. Otherwise nil.
-  init?(json text: [UInt8]) {
+  package init?(json text: [UInt8]) {
     guard text.contains(UInt8(ascii: "$")) else { return nil }
     var word = Word(text)
     word.variableParts = [text.indices]

@@ -54,7 +54,7 @@ extension Word {
   }
 
   /// Records which symbols were typed outside quotes, given the word's unquoted ranges.
-  mutating func markBareSymbols(in ranges: [Range<Int>]) {
+  package mutating func markBareSymbols(in ranges: [Range<Int>]) {
     guard ranges.contains(where: { bytes[$0].contains(where: Self.isSymbol) }) else { return }
     var rest = ranges[...]
     bareSymbols = symbolPositions.map { position in

@@ -8,7 +8,11 @@ public struct Word: Sendable, Equatable {
   /// The start of the word, counted from 1. The column counts bytes, as compilers do.
   public var line: Int
   public var column: Int
+  /// The bytes of the input that the word was read from, with its quotes. Empty for a word that etch has made.
+  package var span = 0..<0
   public var origin: Origin
+  /// True for a word of an alias's definition. It has the position and the span of the alias's name.
+  package var isFromAlias = false
   /// True if the last byte is outside quotes, like the `;` in `'a b';`.
   public var endsBare: Bool
   /// The rarely used properties. They are boxed, and nil for most words, which makes words cheaper to copy.
@@ -25,6 +29,26 @@ public struct Word: Sendable, Equatable {
     var valueParts: [Range<Int>] = []
     var itemParts: [ItemPart] = []
     var bareSymbols: [Bool]?
+    var followingText: FollowingText?
+  }
+
+  /// The source text after an operator, which may be for the system shell.
+  package struct FollowingText: Sendable, Equatable {
+    /// Up to the end of the statement's last word.
+    package var words: ArraySlice<UInt8>
+    /// A comment, and the lines of here-documents. Only a statement's first operator has them.
+    package var rest: ArraySlice<UInt8>
+
+    package init(words: ArraySlice<UInt8>, rest: ArraySlice<UInt8> = []) {
+      self.words = words
+      self.rest = rest
+    }
+  }
+
+  /// Set for `|`, `>`, `>>` and `<`.
+  package var followingText: FollowingText? {
+    get { if case .of(let marks)? = marks { marks.followingText } else { nil } }
+    set { unboxedMarks.followingText = newValue }
   }
 
   private var unboxedMarks: Marks {
@@ -43,7 +67,7 @@ public struct Word: Sendable, Equatable {
     if case .of(let marks)? = marks, marks.losesCharacters { marks.quotedSource } else { nil }
   }
 
-  mutating func markLostCharacters() { unboxedMarks.losesCharacters = true }
+  package mutating func markLostCharacters() { unboxedMarks.losesCharacters = true }
 
   /// The ranges of ``bytes`` in which `$NAME` can stand for a variable.
   public var variableParts: [Range<Int>] {
@@ -130,6 +154,9 @@ public struct Word: Sendable, Equatable {
   /// True if the word comes from etch's command line, so that the calling shell has already removed its quotes.
   /// Such a word is marked by being `bare` without `endsBare`, a combination that the tokenizer never produces.
   public var isFromCommandLine: Bool { origin == .bare && !endsBare }
+
+  /// True if the word is this keyword. A quoted word never is.
+  package func isKeyword(_ name: String) -> Bool { origin == .bare && bytes.elementsEqual(name.utf8) }
 
   /// True if both come from the same typed word, even if one has been expanded since.
   public func hasPosition(of other: Word) -> Bool { line == other.line && column == other.column }

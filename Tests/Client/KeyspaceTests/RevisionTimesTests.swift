@@ -8,6 +8,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellFlags
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 @Suite("Times of revisions", .timeLimit(.minutes(1)))

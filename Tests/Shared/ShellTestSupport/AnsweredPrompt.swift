@@ -7,6 +7,7 @@ import TestSupport
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage
+@testable import ShellSyntax
 
 /// A prompt whose user gives prepared answers, and then says no.
 final class AnsweredPrompt: Sendable {

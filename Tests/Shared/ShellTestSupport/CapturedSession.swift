@@ -7,6 +7,7 @@ import Synchronization
 @testable import KeyCommands
 @testable import ShellCore
 @testable import ShellInput
+@testable import ShellSyntax
 @testable import ShellTerminal
 
 /// A session that records its output.

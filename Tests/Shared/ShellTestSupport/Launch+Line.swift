@@ -1,5 +1,6 @@
 @testable import EtcdShell
 @testable import ShellLanguage
+@testable import ShellSyntax
 
 extension Launch {
   static func parse(

@@ -13,6 +13,7 @@ import TestSupport
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTerminal
 
 /// A session on a node with a few keys, with a folder for the files that examples name. Two stages answer the same lines alike.
@@ -109,7 +110,7 @@ final class Stage: Sendable {
 
   /// The words that a system shell would pass; nil if the lines need a script.
   private static func arguments(in lines: String) -> [Word]? {
-    guard !lines.contains("\n"), let statement = try? Tokenizer.firstStatement(in: lines), statement.tail == nil,
+    guard !lines.contains("\n"), let statement = try? CommandTable.standard.parser.firstStatement(in: lines), statement.redirections.sign == nil,
       !statement.isBackground
     else { return nil }
     return statement.words.map { Word($0.bytes, endsBare: false) }

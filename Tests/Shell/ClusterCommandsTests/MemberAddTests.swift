@@ -9,6 +9,7 @@ import Testing
 @testable import EtcdShell
 @testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 @Suite("Adding members one after another", .timeLimit(.minutes(5)))

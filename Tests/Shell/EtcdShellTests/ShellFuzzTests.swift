@@ -6,18 +6,20 @@ import Testing
 @testable import ShellPrompt
 @testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellSyntax
 
 @Suite("Random input")
 struct ShellFuzzTests {
   static let corpus = [
     "put /a 'one two' --lease=12 --prev-kv", "get --prefix /app/ --limit 3 -w json", "del --prefix -- -x",
     "put k $'\\x00\\u00e9\\101' # comment", "put k <<EOF\nvalue\nEOF\n", "lease grant 60\nlease list -w fields",
+    "ls /t | sort|each k get $k | jq . | put $k", "!cat f | each k put $k {\"a\": 1}", "put k <<E | tee f\nx\nE\n",
     "watch /a --rev 5 --prefix &", "txn", ":set output json", "time get \"a b\" \\\n  c", "member add n http://x:1",
     "put <<-A <<B\n\tx\n\tA\ny\nB\n", "help lease grant", "get a -wjson --hex=false --command-timeout 1m30s",
   ]
   static let pieces = [
     "'", "\"", "\\", "$'", "<<", "<<EOF", "\nEOF\n", "\n", "\r\n", "\u{0}", " ", "#", "&", "--", "-", "=", "é", "\\x",
-    "\t",
+    "\t", " | ", "| each k ", "|put ", " > ", "!", "{", ";",
   ]
 
   @Test("Random changes to good lines, fed in random pieces, never crash the parser")
@@ -42,9 +44,9 @@ struct ShellFuzzTests {
       let text = String(decoding: line, as: UTF8.self)
       _ = hinter.hint(text)
       #expect(highlighter.highlights(text).allSatisfy { $0.range.upperBound <= text.utf8.count })
-      _ = Tokenizer.isIncomplete(text)
+      _ = translator.parser.isIncomplete(text)
       _ = finder.holdsSecret(text)
-      if let typed = TypedLine(text) {
+      if let typed = TypedLine(text, translator.parser) {
         #expect((0...text.utf8.count).contains(typed.start))
         _ = translator.expectation(at: typed)
       }

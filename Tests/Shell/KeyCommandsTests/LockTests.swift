@@ -10,6 +10,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 @Suite("Clients waiting for a lock", .timeLimit(.minutes(1)))

@@ -5,6 +5,7 @@ import Testing
 @testable import EtcdShell
 @testable import KeyCommands
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct TransactionTests {

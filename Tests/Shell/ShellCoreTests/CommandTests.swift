@@ -9,6 +9,7 @@ import Testing
 @testable import ShellFlags
 @testable import ShellLanguage
 @testable import ShellOutput
+@testable import ShellSyntax
 @testable import ShellTerminal
 @testable import ShellTestSupport
 

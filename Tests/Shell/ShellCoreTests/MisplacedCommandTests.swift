@@ -3,6 +3,7 @@ import Testing
 
 @testable import ShellCore
 @testable import ShellTestSupport
+@testable import SystemShell
 
 @Suite("An etch command never runs in the system shell by mistake", .timeLimit(.minutes(5)))
 struct MisplacedCommandTests {

@@ -11,6 +11,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 @Suite("Status 0 means that all was done", .timeLimit(.minutes(10)))

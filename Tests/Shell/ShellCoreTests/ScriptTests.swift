@@ -9,6 +9,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 @Suite("Scripts", .timeLimit(.minutes(5)))

@@ -4,6 +4,7 @@ import Testing
 @testable import EtcdShell
 @testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellSyntax
 
 @Suite("Lines with a password are not kept in the history")
 struct SecretFinderTests {

@@ -3,6 +3,7 @@ import Testing
 
 @testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 @Suite("No line runs in part and silently succeeds", .timeLimit(.minutes(10)))

@@ -7,6 +7,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellOutput
 @testable import ShellPrompt
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 /// A fix for one side of the rule must not break the other, so rows are added to Secrets.tsv and never removed.
@@ -51,9 +52,9 @@ struct SessionSecretPolicyTests {
       let isCommand = row[1] == "-"
       let put = "put \(row[1]) '\(row[2])'"
       for line in isCommand ? [row[2]] : [put, "sudo etcdctl \(put)"] {
-        #expect(session.translator.holdsSecret(line, in: []) == isHidden, "history: \(line)")
-        let statement = try #require(try Tokenizer.firstStatement(in: line))
-        let echo = session.maskedText(of: statement)
+        #expect(Entry(line, session.translator, directory: []).holdsSecret == isHidden, "history: \(line)")
+        let statement = try #require(try CommandTable.standard.parser.firstStatement(in: line))
+        let echo = session.maskedText(of: session.parser.parse(statement), isBackground: false)
         if isHidden { #expect(!echo.contains(row[3]), "\(echo)") }
         if !isCommand { #expect(echo.contains(Secrets.mask) == isHidden, "\(echo)") }
       }

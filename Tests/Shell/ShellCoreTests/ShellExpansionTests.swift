@@ -4,6 +4,7 @@ import Testing
 
 @testable import EtcdShell
 @testable import ShellCore
+@testable import ShellSyntax
 
 @Suite(.timeLimit(.minutes(5))) struct ShellExpansionTests {
   @Test("A word is refused exactly if it has $( or a modifier in ${…}")

@@ -4,6 +4,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellFlags
 @testable import ShellLanguage
+@testable import ShellSyntax
 
 @Suite("Flags are parsed as by pflag")
 struct FlagTests {

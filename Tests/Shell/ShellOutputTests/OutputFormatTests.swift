@@ -4,6 +4,7 @@ import Testing
 
 @testable import ShellLanguage
 @testable import ShellOutput
+@testable import ShellSyntax
 
 /// Checks each output format with the same messages. The expected texts are etcdctl's, of 3.5.1 where no release is named.
 /// TranscriptTests compare with the real etcdctl; these tests show which format is wrong.

@@ -6,6 +6,7 @@ import Testing
 @testable import Keyspace
 @testable import ShellCore
 @testable import ShellPrompt
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 @Suite("First guesses at the prompt", .timeLimit(.minutes(2)))
@@ -17,7 +18,7 @@ struct PromptInterpreterTests {
     let start = prompt.captured.sink.output.count
     var ending = ""
     do {
-      try await interpreter.run(try #require(try Tokenizer.firstStatement(in: line)))
+      try await interpreter.run(try #require(try CommandTable.standard.parser.firstStatement(in: line)))
     } catch let correction as PromptInterpreter.Correction {
       ending = "corrected: \(correction.text) (\(correction.reason))"
     } catch let error as ShellError {
@@ -51,8 +52,8 @@ struct PromptInterpreterTests {
   ])
   func secretsStayOutOfTheHistory(line: String) {
     let translator = Translator(table: .standard)
-    #expect(translator.holdsSecret(line, in: []))
-    #expect(!translator.holdsSecret("cd /app && put db x", in: []))
+    #expect(Entry(line, translator, directory: []).holdsSecret)
+    #expect(!Entry("cd /app && put db x", translator, directory: []).holdsSecret)
   }
 
   @Test("Reads and cd add a missing slash, unless the name exists or is quoted")

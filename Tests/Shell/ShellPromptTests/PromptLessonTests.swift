@@ -5,6 +5,7 @@ import Testing
 @testable import ShellLanguage
 @testable import ShellOutput
 @testable import ShellPrompt
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 @Suite("What the prompt says, and what it gives a pipe", .timeLimit(.minutes(5)))
@@ -15,7 +16,7 @@ struct PromptLessonTests {
     let (output, errors) = (sink.output.count, sink.errors.count)
     do {
       try await PromptInterpreter(session: prompt.captured.session).run(
-        try #require(try Tokenizer.firstStatement(in: line)))
+        try #require(try CommandTable.standard.parser.firstStatement(in: line)))
     } catch let error as ShellError {
       return error.inOwnWords.text()
     }

@@ -4,12 +4,13 @@ import Testing
 @testable import EtcdShell
 @testable import ShellCore
 @testable import ShellPrompt
+@testable import ShellSyntax
 
 @Suite("Commands and flags from other tools")
 struct TranslatorTests {
   private let translator = Translator(table: .standard)
 
-  private func statement(_ line: String) throws -> Statement { try #require(try Tokenizer.firstStatement(in: line)) }
+  private func statement(_ line: String) throws -> Statement { try #require(try CommandTable.standard.parser.firstStatement(in: line)) }
 
   @Test(
     arguments: #"""

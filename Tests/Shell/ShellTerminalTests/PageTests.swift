@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import ShellSyntax
 @testable import ShellTerminal
 @testable import ShellTestSupport
 

@@ -12,15 +12,18 @@ import X509
 @testable import BoltFile
 @testable import EtcdServer
 @testable import EtcdServices
+@testable import EtcdShell
 @testable import GRPCWire
 @testable import PeerTransport
+@testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import TransportSecurity
 @testable import WAL
 
 /// The readers of foreign data. Errors are expected; only a crash, a hang or too much memory is a bug.
 private enum Reader: String, CaseIterable {
-  case frames, gzip, peers, log, backend, buckets, gateway, words, yaml, certificates
+  case frames, gzip, peers, log, backend, buckets, gateway, words, lines, yaml, certificates
 
   func read(_ bytes: [UInt8]) throws {
     switch self {
@@ -53,8 +56,23 @@ private enum Reader: String, CaseIterable {
         while position < input.count { _ = try? tokenizer.next(input, &position) }
       }
       _ = try tokenizer.finish()
+    case .lines: try Self.readLines(bytes)
     case .yaml: _ = try Document.all(inYAML: bytes).map(\.yaml)
     case .certificates: try Self.readCertificate(bytes)
+    }
+  }
+
+  /// The bytes as a script, and as a line that is still being typed.
+  private static func readLines(_ bytes: [UInt8]) throws {
+    let table = CommandTable.standard
+    let parser = Parser(table, aliases: ["a": try table.parser.statements(in: "get k | jq '.a>0'")[0].words])
+    let text = String(decoding: bytes, as: UTF8.self)
+    _ = TypedLine(text, parser)
+    let source = Array(text.utf8)
+    let unfinished = Draft(source, parser, continuation: { _ in true }, until: { _ in false }).statements
+    for statement in unfinished + ((try? parser.statements(in: text)) ?? []) {
+      let words = parser.parse(statement).parts.flatMap(\.leadingWords)
+      precondition(words.allSatisfy { $0.span.lowerBound >= 0 && $0.span.upperBound <= source.count })
     }
   }
 

@@ -20,9 +20,9 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 BUILD, OUT = ROOT / ".build/debug", ROOT / ".build/fuzz"
-READERS = ["frames", "gzip", "peers", "log", "backend", "buckets", "gateway", "words", "yaml", "certificates"]
+READERS = ["frames", "gzip", "peers", "log", "backend", "buckets", "gateway", "words", "lines", "yaml", "certificates"]
 MODULES = ["GRPCWire", "PeerTransport", "WAL", "BoltFile", "MVCC", "EtcdServer", "EtcdServices", "ShellLanguage",
-           "JSONSyntax", "ProtobufWire", "Documents", "TransportSecurity"]
+           "SystemShell", "ShellSyntax", "JSONSyntax", "ProtobufWire", "Documents", "TransportSecurity"]
 SANITIZERS = ["-sanitize=fuzzer,address"]
 
 
@@ -90,6 +90,9 @@ def dictionary(reader):
     if reader == "certificates":
         return [b"\x11\x30\x0b\x86\x09a://b@c:1", b"\x11\x30\x05\x81\x03a@b", b"\x1e\x30\x08\xa1\x06\x30\x04\x82\x02.a",
                 b"\x1e\x30\x0e\xa0\x0c\x30\x0a\x87\x08\1\0\0\0\xff\0\0\0", b"\x21\x30\x08\x30\x06\6\1\1\6\1\2"]
+    if reader == "lines":
+        return [b"get k ", b"time ", b"let x = ", b"repeat 2 ", b"assert --fails ", b"txn if mod(a) > ", b"lease ", b" | each k ",
+                b"|put k", b" <<E\n", b"\nE\n", b" && ", b"$(", b"alias a "]
     if reader == "gateway":
         protos = b"".join(path.read_bytes() for path in (ROOT / "Sources").rglob("*.proto"))
         return [b'{"%s":"1"}' % name for name in sorted(set(re.findall(rb"(\w+) = \d+", protos)))]

@@ -4,6 +4,7 @@ import Testing
 
 @testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 private let previous = ProcessInfo.processInfo.environment["ETCH_TEST_PREVIOUS"].map { URL(filePath: $0).path }

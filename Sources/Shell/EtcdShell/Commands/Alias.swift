@@ -1,5 +1,6 @@
 import ShellCore
 import ShellLanguage
+import ShellSyntax
 
 extension Command {
   static let alias = Command(
@@ -16,9 +17,9 @@ extension Command {
   ) { invocation in
     let session = invocation.session
     let aliases = session.settings.aliases
-    let words = try splittingAssignment(invocation.words, aliases: aliases)
+    let words = try splittingAssignment(invocation.words, session.parser)
     func show(_ name: String, _ expansion: [Word]) {
-      let command = expansion.map(\.typed).joined(separator: " ")
+      let command = Statement(words: expansion).text(quoting: \.typed)
       invocation.reportRow("alias \(name) \(command)", ["alias": .text(name), "command": .text(command)])
     }
     guard let name = words.first else {
@@ -38,7 +39,7 @@ extension Command {
       throw ShellError("\(name.shown) is already a command", remedy: "choose another name", at: name)
     }
     // Expanded right away, so that no alias can refer to itself.
-    let expansion = session.settings.expanded(Array(words.dropFirst()))
+    let expansion = session.parser.expandingAlias(in: Array(words.dropFirst()))
     guard isCommand(expansion[0].text) else {
       let typedWord = invocation.words.prefix(2).last ?? name  // COMMAND, or the whole NAME=COMMAND.
       throw session.table.unknownCommand(Word(expansion[0].bytes, line: typedWord.line, column: typedWord.column))
@@ -47,11 +48,11 @@ extension Command {
   }
 
   /// Turns the Unix shell's `NAME='COMMAND'` into the name and the words of the command.
-  private static func splittingAssignment(_ words: [Word], aliases: [String: [Word]]) throws -> [Word] {
-    guard words.count == 1, aliases[words[0].text] == nil, let (name, value) = words[0].assignment,
-      let statement = try Tokenizer.firstStatement(in: value.text)
+  private static func splittingAssignment(_ words: [Word], _ parser: Parser) throws -> [Word] {
+    guard words.count == 1, parser.aliases[words[0].text] == nil, let (name, value) = words[0].assignment,
+      let statement = try parser.firstStatement(in: value.text)
     else { return words }
-    guard statement.tail == nil, !statement.isBackground, !value.text.contains("\n") else {
+    guard statement.redirections.sign == nil, !statement.isBackground, !value.text.contains("\n") else {
       throw ShellError("an alias must be a single command, without a pipe, a redirection or &", at: words[0])
     }
     return [Word(name)] + statement.words

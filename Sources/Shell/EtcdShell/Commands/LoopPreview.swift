@@ -20,9 +20,7 @@ struct LoopPreview {
     let settings = session.settings
     do {
       while let statement = try await reader.nextStatement() {
-        let typed = Line(statement, session.table, settings)
-        let line = typed.storingPipeline { Line($0, session.table, settings) } ?? typed
-        guard changesOnlyKeys(try line.command.get()) else { return false }
+        guard changesOnlyKeys(try Line(statement, session.table, settings).command.get()) else { return false }
       }
       return true
     } catch {

@@ -1,5 +1,6 @@
 import ShellCore
 import ShellLanguage
+import SystemShell
 
 extension Command {
   static let system = Command(

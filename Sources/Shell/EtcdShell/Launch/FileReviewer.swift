@@ -2,6 +2,7 @@ import Platform
 import ShellCore
 import ShellInput
 import ShellLanguage
+import ShellSyntax
 
 /// Checks a file before it runs.
 struct FileReviewer: ScriptReviewer {
@@ -17,7 +18,7 @@ extension ScriptReader {
   func lookForClientLines(_ table: CommandTable) async {
     guard await mayHaveClientLines(table), let copy = makeCopy() else { return }
     // Read the statements, because the line may be part of a value.
-    copy.use(table.systemLineRule())
+    copy.use(table.parser.systemLineRule)
     do {
       while let statement = try await copy.nextStatement() {
         if case .own = LineKind(statement, table, Settings()) { continue }

@@ -3,6 +3,7 @@ import EtcdAPI
 import ShellCore
 import ShellFlags
 import ShellLanguage
+import ShellSyntax
 
 /// The parsed command line: where the commands come from, and which node runs them.
 struct Launch: Sendable {

@@ -5,6 +5,7 @@ import Keyspace
 import ShellCore
 import ShellInput
 import ShellLanguage
+import ShellSyntax
 import ShellTerminal
 
 /// `--check`: finds the mistakes in a script without a cluster.
@@ -186,7 +187,7 @@ extension Session {
   /// The words that use the result of a `let`.
   func wordsUsingLetResults(in statement: Statement) -> [Word] {
     let variables = variables
-    return settings.expanded(statement.words).filter { word in
+    return parser.expandingAlias(in: statement.words).filter { word in
       guard word.mayHaveVariables else { return false }
       var word = word
       word.enableTemplateVariables()

@@ -2,6 +2,7 @@ import KeyCommands
 import ShellCore
 import ShellInput
 import ShellLanguage
+import ShellSyntax
 import ShellTerminal
 
 /// Finds the line at which a file would be refused, so that the script is not run halfway.

@@ -3,6 +3,7 @@ import DiskIO
 import ShellCore
 import ShellInput
 import ShellLanguage
+import ShellSyntax
 
 /// `~/.etchrc`: commands that run at the start of every prompt. Scripts and one-shots use only its contexts, so that
 /// they work the same everywhere.
@@ -21,17 +22,13 @@ struct StartupFile: Sendable {
     var contexts = Contexts()
     guard try exists else { return contexts }
     let bytes = try TextFileReader.text(of: self.bytes(), name: path)
-    var position = 0
-    var tokenizer = Tokenizer(rule: table.systemLineRule())
+    let reader = ScriptReader(name: path, completeText: bytes)
+    reader.use(table.parser.systemLineRule)
     while true {
       var name: String?
       var line = 1
       do throws(ShellError) {
-        var next = try bytes.withUnsafeBufferPointer { buffer throws(ShellError) in
-          try tokenizer.next(buffer, &position)
-        }
-        if next == nil { next = try tokenizer.finish() }
-        guard let statement = next else { return contexts }
+        guard let statement = try reader.bufferedStatement() else { return contexts }
         guard statement.words.first?.text == Command.context.name else { continue }
         line = statement.line
         name = statement.words.dropFirst().first { !$0.looksLikeFlag }?.text

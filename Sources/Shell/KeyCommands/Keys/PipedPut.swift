@@ -10,7 +10,7 @@ import ShellTerminal
 import StoredValues
 import Synchronization
 
-/// A `put` that takes its value from a pipeline, as in `get K | jq … | put K`.
+/// A `put` that takes its value from a pipeline, as in `get K | jq … | put K` or `!PROGRAM | put K`.
 struct PipedPut {
   /// Receives the value of the key that the pipeline begins with.
   @TaskLocal static var sourceObserver: Observer<Data>?
@@ -50,7 +50,8 @@ struct PipedPut {
       remedy: "run the line again", status: ExitStatus.conditionFailed)
   }
 
-  private var wentThroughProgram: Bool { invocation.inner?.redirection != nil }
+  private var beginsWithProgram: Bool { invocation.inner?.command.runsSystemLine == true }
+  private var wentThroughProgram: Bool { beginsWithProgram || invocation.inner?.redirection != nil }
 
   /// Returns the pipeline's output, and the value that it has read, if any. Nil if a dry run has skipped its programs.
   private func runPipeline(for key: Data, replacing old: Data?) async throws -> (output: Data, source: Data?)? {
@@ -102,7 +103,7 @@ struct PipedPut {
     let hasAddedNewline = invocation.inner?.flags[GetFlags.valueOnly] == true && source?.last == newline
     if hasAddedNewline, text.last == newline { return Data(text) }
     if old?.last == newline { return text + [newline] }
-    return text.contains(newline) && source?.last == newline ? output : Data(text)
+    return text.contains(newline) && (beginsWithProgram || source?.last == newline) ? output : Data(text)
   }
 
   /// Asks whether to write the value. If nobody can answer, the write needs `--yes`.

@@ -1,4 +1,5 @@
 import ShellLanguage
+import ShellSyntax
 
 /// Splits a transaction that is typed on one line into its parts.
 ///
@@ -24,7 +25,7 @@ package struct OneLineTransaction {
         remedy: "write a one-line transaction in the form `txn if mod(/a) = 3 then put /a 1 ; del /b`",
         at: words.first)
     }
-    var rest = Self.withSemicolonsApart(words)[...]
+    var rest = words.withSemicolonsApart[...]
     if first.isKeyword("if") {
       guard let then = rest.firstIndex(where: { $0.isKeyword("then") }) else {
         throw .badArguments(
@@ -55,15 +56,5 @@ package struct OneLineTransaction {
       throw .badArguments("a comparison or request is missing", at: words.first ?? previous)
     }
     return parts
-  }
-
-  /// Splits `1;` and `'1';` into a word and a semicolon, as a shell does.
-  package static func withSemicolonsApart(_ words: [Word]) -> [Word] {
-    words.flatMap { word in
-      guard word.endsInSemicolon, !word.isKeyword(";") else { return [word] }
-      var withoutSemicolon = word
-      withoutSemicolon.bytes.removeLast()
-      return [withoutSemicolon, Word(";", line: word.line, column: word.column + withoutSemicolon.bytes.count)]
-    }
   }
 }

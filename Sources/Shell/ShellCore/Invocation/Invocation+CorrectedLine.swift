@@ -2,6 +2,7 @@ import Essentials
 import EtcdAPI
 import ShellFlags
 import ShellLanguage
+import ShellSyntax
 
 extension Invocation {
   /// Builds a corrected version of this command line to suggest, keeping its other flags and arguments.
@@ -97,7 +98,7 @@ extension Invocation {
   }
 
   private func isValid(_ line: String) -> Bool {
-    guard let statement = try? Tokenizer.firstStatement(in: line),
+    guard let statement = try? session.table.parser.firstStatement(in: line),
       let parsed = try? session.table.parse(statement.words)
     else { return false }
     let invocation = Invocation(parsed, session: session, viewpoint: viewpoint, console: console, etcd: etcd)

@@ -3,6 +3,7 @@ import EtcdAPI
 import ShellLanguage
 import ShellOutput
 import StoredValues
+import SystemShell
 
 // Adapts output to the first program of a pipeline. JSON tools get Kubernetes objects as JSON, and get no key lines. At
 // the prompt, text tools get such objects as YAML. Other programs may copy a value, so they get the stored bytes.

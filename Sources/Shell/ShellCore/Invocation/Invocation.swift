@@ -5,6 +5,7 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
+import SystemShell
 
 /// A command that is about to run, with its words and flags.
 package struct Invocation: Arguments, Sendable {
@@ -102,7 +103,7 @@ package struct Invocation: Arguments, Sendable {
 
   /// The text after `|`, unless the line was written for etcdctl.
   var pipeline: SystemLine? {
-    guard let output = redirection?.output, output.sign.sign == .pipe, audience.isPipe else { return nil }
+    guard let output = redirection?.output, output.kind == .pipe, audience.isPipe else { return nil }
     return output.line
   }
 

@@ -10,13 +10,13 @@ final class JobFile: Console.Sink {
   private let jobNumber: Int
 
   /// Opens the file for the next job.
-  init(_ path: String, after sign: Word, in session: Session) throws(ShellError) {
+  init(_ path: String, appends: Bool, in session: Session) throws(ShellError) {
     // Require three free descriptors: for the file, for Dispatch's timer, and for Dispatch's thread monitor, which
     // crashes on Linux if it gets none.
     do { try requireDescriptors(3) } catch { throw Self.failure(writing: path, error.code) }
     // Without O_NONBLOCK, this would wait for the reader of a named pipe.
     let flags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK
-    let descriptor = open(path, sign.sign == .append ? flags : flags | O_TRUNC, 0o666)
+    let descriptor = open(path, appends ? flags : flags | O_TRUNC, 0o666)
     guard descriptor >= 0 else { throw Self.failure(writing: path) }
     self.path = path
     self.descriptor = descriptor

@@ -1,8 +1,10 @@
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 import ShellTerminal
 import Synchronization
+import SystemShell
 
 /// Runs a command with its output piped to a line of the system shell, or redirected to a file.
 struct OutputPipe: Sendable {
@@ -16,12 +18,13 @@ struct OutputPipe: Sendable {
   /// True if the command prints etch's own text, and not stored values or JSON.
   private let printsText: Bool
   private let sign: Word
+  private let kind: Operator
   private let session: Session
   private let output: Console?
 
   /// - Parameter output: receives the output of the last program; nil for the process's own.
   init(
-    from command: CommandTable.Parsed, to line: SystemLine, after sign: Word, in session: Session,
+    from command: CommandTable.Parsed, to target: Redirection.Output, in session: Session,
     printingOn output: Console?
   ) {
     effects = command.allEffects
@@ -29,8 +32,9 @@ struct OutputPipe: Sendable {
     let format = command.flags.given(GlobalFlags.format) ?? (output?.isPlain == true ? .simple : session.format)
     printsText =
       format == .simple && command.command.needsNode && command.command.name != "get" && !effects.contains(.backsUp)
-    self.line = line
-    self.sign = sign
+    line = target.line
+    sign = target.sign
+    kind = target.kind
     self.session = session
     self.output = output
   }
@@ -72,7 +76,7 @@ struct OutputPipe: Sendable {
   private var replacedFile: String? { line.files(with: session.variables, onlyReplaced: true).last }
 
   private var destination: Console.Destination {
-    let isTypedPipe = sign.sign == .pipe && !line.isFromAlias && output == nil
+    let isTypedPipe = kind == .pipe && !line.isFromAlias && output == nil
     return .redirection(
       replacedFile: replacedFile, isPlain: output?.isPlain == true,
       typedProgram: isTypedPipe ? line.firstWords.first : nil)
@@ -89,7 +93,7 @@ struct OutputPipe: Sendable {
     let isWaiting = !effects.isDisjoint(with: Session.waitingEffects)
     let sink = ProgramOutput(errors: session.console, holdsErrors: !isWaiting) { onExit in
       if let path = line.plainFile(with: session.variables),
-        let file = RedirectedFile(path, appends: sign.sign == .append, onFailure: onExit)
+        let file = RedirectedFile(path, appends: kind == .append, onFailure: onExit)
       {
         return file
       }
@@ -140,7 +144,7 @@ struct OutputPipe: Sendable {
 
   /// Keeps the prompt from following a program's unfinished line. A full row of spaces wraps only in that case.
   private func moveCursorToFreshRow() {
-    guard session.mode == .prompt, session.console.isTerminal, output == nil, sign.sign == .pipe,
+    guard session.mode == .prompt, session.console.isTerminal, output == nil, kind == .pipe,
       let columns = Terminal.size?.columns
     else { return }
     session.console.writeRaw(String(repeating: " ", count: columns) + "\r")

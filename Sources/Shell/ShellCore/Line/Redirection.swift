@@ -3,24 +3,31 @@ import Platform
 import ShellFlags
 import ShellInput
 import ShellLanguage
+import ShellSyntax
 import ShellTerminal
 import Synchronization
+import SystemShell
 
 /// A pipe or a file for a command's output or input.
 package final class Redirection: Sendable {
-  /// The file in `put /app < app.json`.
-  package let input: Word?
-  /// The line in `get /app | jq .port`, and its operator. For `ls > list`, the line is `cat > list`.
-  let output: (line: SystemLine, sign: Word)?
-
-  package init(input: Word) {
-    self.input = input
-    output = nil
+  struct Output {
+    /// The line in `get /app | jq .port`. For `ls > list`, it is `cat > list`.
+    let line: SystemLine
+    let sign: Word
+    let kind: Operator
+    /// Set if the system shell would run one of etch's commands.
+    let refusal: ShellError?
   }
 
-  init(input: Word?, output: SystemLine, sign: Word) {
+  /// The file in `put /app < app.json`.
+  package let input: Word?
+  let output: Output?
+
+  package convenience init(input: Word) { self.init(input: input, output: nil) }
+
+  init(input: Word?, output: Output?) {
     self.input = input
-    self.output = (output, sign)
+    self.output = output
   }
 
   var effects: Effects {
@@ -37,7 +44,7 @@ package final class Redirection: Sendable {
     throw ShellError(error.message, status: error.status, at: input)
   }
 
-  private var isPipe: Bool { output?.sign.sign == .pipe }
+  private var isPipe: Bool { output?.kind == .pipe }
 
   /// - Parameters:
   ///   - output: receives the output of the last program; nil for the process's own.
@@ -48,16 +55,17 @@ package final class Redirection: Sendable {
   ) async throws {
     if let input { session.push(try FileInput(input, outer: session.input)) }
     defer { if input != nil { session.pop() } }
-    guard let (line, sign) = self.output else { return try await invoke(output) }
+    guard let target = self.output else { return try await invoke(output) }
+    let line = target.line
     let name = isPipe ? "the external program" : "the output file"
     if try HeldWrites(session: session).skips(line, named: name, isCaptured: output?.result != nil) {
       // The dry run skips the redirection, but still runs the command, because its failure would stop the script.
       try await invoke(Console(sink: DiscardedOutput(errors: session.console), to: .redirection()))
     } else if parsed.isBackground {
-      let file = try JobFile(line.paths(with: session.variables).first ?? "", after: sign, in: session)
+      let file = try JobFile(line.paths(with: session.variables).first ?? "", appends: target.kind == .append, in: session)
       try await invoke(Console(sink: file, to: .redirection()))
     } else {
-      try await OutputPipe(from: parsed, to: line, after: sign, in: session, printingOn: output).run(invoke)
+      try await OutputPipe(from: parsed, to: target, in: session, printingOn: output).run(invoke)
     }
   }
 }

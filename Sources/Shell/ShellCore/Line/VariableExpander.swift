@@ -1,6 +1,7 @@
 import Platform
 import ShellFlags
 import ShellLanguage
+import ShellSyntax
 
 /// Replaces the variables in the words of a line, and in the lines that a command such as `txn` reads.
 package struct VariableExpander {
@@ -23,8 +24,12 @@ package struct VariableExpander {
 
   /// Returns the word at `index` with its variables replaced. The words before it must have been expanded.
   ///
-  /// - Parameter statement: the line as it was typed; nil if the words are a command's input.
-  func expanded(at index: Int, in words: [Word], of statement: Statement?) throws(ShellError) -> Word {
+  /// - Parameters:
+  ///   - wrappers: the words before the command, such as `let token =`.
+  ///   - statement: the line as it was typed; nil if the words are a command's input.
+  func expanded(at index: Int, in words: [Word], after wrappers: [Word] = [], of statement: Statement?)
+    throws(ShellError) -> Word
+  {
     let typed = words[index]
     var word = typed
     word.enableTemplateVariables()
@@ -38,14 +43,15 @@ package struct VariableExpander {
     for (name, place) in references {
       if Self.schemaKeywords.contains(name), word.isMemberName(at: place) { throw keywordError(name, in: word) }
       guard variables.values[name] == nil else { continue }
-      throw unsetError(name, in: word, isSecret: mayBeSecret(at: index, in: words), statement)
+      let isSecret = mayBeSecret(at: wrappers.count + index, in: wrappers + words)
+      throw unsetError(name, in: word, isSecret: isSecret, statement)
     }
     try variables.replace(in: &word, references, keepingJSON: typed.template != nil || statement?.isForBash != true)
     return word
   }
 
   /// True if the word may be a password, of which an error must show no part. Its `$NAME` counts as text, which it may be.
-  func mayBeSecret(at index: Int, in words: [Word]) -> Bool {
+  private func mayBeSecret(at index: Int, in words: [Word]) -> Bool {
     if words[..<index].contains(where: { !$0.valueParts.isEmpty }), variables.hasPlaceholders { return true }
     let finder = SecretFinder(table: table, directory: directory)
     return finder.secrets(in: words.map { Word($0.bytes) }).contains { $0.index == index }

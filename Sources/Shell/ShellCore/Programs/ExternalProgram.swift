@@ -1,5 +1,6 @@
 import ShellFlags
 import ShellLanguage
+import SystemShell
 
 /// The command line of an external program, with the calls of etch and etcdctl in it.
 package struct ExternalProgram {

@@ -4,6 +4,7 @@ import Keyspace
 import Platform
 import ShellFlags
 import ShellLanguage
+import SystemShell
 
 func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 

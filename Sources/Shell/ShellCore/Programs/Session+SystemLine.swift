@@ -1,5 +1,7 @@
 import ShellLanguage
+import ShellSyntax
 import ShellTerminal
+import SystemShell
 
 extension Invocation {
   /// Runs a line in the system shell, which takes over the terminal meanwhile.
@@ -59,5 +61,28 @@ extension Session {
     let name = line.commands.compactMap(\.call.first).first?.text ?? "sh"
     let place = script[\.place].map { " (\($0.name):\($0.line))" } ?? ""
     jobs.backgroundPrograms.add(.init(process: child, name: name + place, check: check, warn: warnAfterwards))
+  }
+}
+
+extension PipelineCheck {
+  /// Throws if the output is stored, and is empty after a predicate has found nothing.
+  func refuseEmptyMatch(in output: Console?) throws(ShellError) {
+    guard let output, let result = output.result, ItemList.current == nil,  // A list for `each` may be empty.
+      let name = predicateWithoutMatch
+    else { return }
+    output.flush()
+    guard result.value.isEmpty else { return }
+    throw ShellError(
+      "the pipeline's output is empty, because \(name) exited with status 1",
+      remedy: "to accept an empty result, write (PROGRAM || true)")
+  }
+}
+
+extension Session {
+  /// The remedy for a `!` line that has failed because only etch has one of its commands; nil for any other failure.
+  package func remedy(forMissingProgramIn line: SystemLine) -> String? {
+    let names = line.commands.compactMap { $0.nestedCalls.last?.first?.programName }
+    let name = names.first { table.beginsCommand($0) && !variables.findsProgramOrBuiltin($0) }
+    return name.map { "the system shell cannot run etch's `\($0)`; \(Consumer.advice)" }
   }
 }

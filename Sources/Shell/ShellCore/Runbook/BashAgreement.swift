@@ -1,6 +1,8 @@
 import Platform
 import ShellFlags
 import ShellLanguage
+import ShellSyntax
+import SystemShell
 
 /// Checks that etch interprets a pasted command line the same way as Bash, and throws a ``Difference`` otherwise.
 ///
@@ -32,7 +34,7 @@ struct BashAgreement {
   /// - Parameter line: the command without the name of its program.
   func check(_ line: Line) throws(Difference) {
     let parsed = try? line.command.get().layers.last
-    let usesEtchSyntax = parsed?.hasUnquotedComparison == true && line.tailWordCount == 0
+    let usesEtchSyntax = parsed?.hasUnquotedComparison == true && line.call.hasOnlyArguments
     let words = usesEtchSyntax ? line.statement.words : line.statement.commandWords
     for word in words where !word.isPlainLiteral {
       if word.origin == .hereDocument {
@@ -50,7 +52,7 @@ struct BashAgreement {
   }
 
   private func checkTail(of statement: Statement) throws(Difference) {
-    if let tail = statement.tail, tail.kind == .read, let file = statement.words.dropFirst(tail.index + 1).first {
+    if let file = statement.redirections.input?.file {
       try Self.checkIsOneWord(file)
       try check(file, of: nil)
     }
@@ -230,7 +232,7 @@ extension Word {
 
   /// The metacharacters that are allowed in this word of a line such as `txn if mod(/a) > 1 then put /a 1; del /b`.
   fileprivate var comparisonSigns: String {
-    let hasComparisonOperator = sign != nil || text.contains(")>") || text.contains(")<")
+    let hasComparisonOperator = ["<", ">", ">>"].contains(where: isKeyword) || text.contains(")>") || text.contains(")<")
     return hasComparisonOperator ? "()<>" : "();"
   }
 

@@ -1,4 +1,6 @@
 import ShellLanguage
+import ShellSyntax
+import SystemShell
 
 /// Says whether a statement was written for etch or for a system shell. The prompt, scripts and `--check` decide this
 /// here, before they parse the statement.
@@ -21,7 +23,7 @@ package indirect enum LineKind: Sendable {
       self = .export(Array(words.dropFirst()))
       return
     }
-    guard words.contains(where: { Self.isClientName($0.bytes[...]) }) else { return }
+    guard words.contains(where: { ProgramName.isAtEnd(of: $0.bytes[...]) }) else { return }
     if let pasted = PastedCommand(statement, table, settings, exported: exported) {
       self = .client(pasted)
       return
@@ -38,32 +40,16 @@ package indirect enum LineKind: Sendable {
 
   package var isForEtcdctl: Bool { pasted?.isForEtcdctl == true }
 
-  private static let clientNames = ProgramName.allCases.map { Array($0.rawValue.utf8) }
-
-  /// True for `etcdctl`, `./etch` and `$(etcdctl`, but not for `fetch`.
-  static func isClientName(_ bytes: ArraySlice<UInt8>) -> Bool {
-    clientNames.contains { name in
-      bytes.suffix(name.count).elementsEqual(name) && !Word.isNameCharacter(bytes.dropLast(name.count).last ?? 0)
-    }
-  }
-
   /// True if one of the commands in a system shell's line runs etch, etcdctl or etcdutl.
   package static func callsClient(_ text: [UInt8], _ table: CommandTable) -> Bool {
     SystemLineOutline(text).commands.contains { callsClient($0, table) }
   }
 
   private static func callsClient(_ command: SystemCommand, _ table: CommandTable) -> Bool {
-    guard command.words.dropLast().contains(where: { isClientName($0.bytes[...]) }) else { return false }
+    guard command.words.dropLast().contains(where: { ProgramName.isAtEnd(of: $0.bytes[...]) }) else { return false }
     let words = command.words.drop { $0.text == "time" || $0.text == "exec" }.map { Word($0.bytes) }
     guard let pasted = PastedCommand(Statement(words: words), table, Settings()) else { return false }
     // Require a known command after `etch`, because `echo done; etch has finished` is only text.
     return pasted.isForEtcdctl || pasted.statement.words.contains { table.beginsCommand($0.text) }
-  }
-}
-
-extension Word {
-  /// True for `ETCDCTL_NAME` and `ETCDCTL_NAME=VALUE`.
-  package var isClientVariable: Bool {
-    bytes.dropLast().starts(with: "ETCDCTL_".utf8) && Word.isVariableName(bytes.prefix { $0 != UInt8(ascii: "=") })
   }
 }

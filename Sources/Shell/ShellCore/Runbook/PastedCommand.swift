@@ -1,5 +1,6 @@
 import ShellFlags
 import ShellLanguage
+import ShellSyntax
 
 /// An etcdctl or etch command line that was written for a system shell, split into its command and its connection.
 ///
@@ -18,8 +19,6 @@ package struct PastedCommand: Sendable {
   /// The words that ``statement`` leaves out.
   private(set) var removedWords: [Word] = []
 
-  /// The words to skip before the program's name: shell prompts, `sudo`, `env` and their flags.
-  static let prefixes: Set = ["$", "%", ">", "❯", "sudo", "env", "-E", "-H", "-i"]
   private static let outputFlags = Flag.list(GlobalFlags.format, GlobalFlags.hex).map { ($0.variable, $0) }
 
   /// Nil if the statement doesn't run one of etcd's programs or etch.
@@ -29,7 +28,7 @@ package struct PastedCommand: Sendable {
     environment = exported
     var words = typed.commandWords[...]
     guard let program = readProgram(&words) else { return nil }
-    removedWords = typed.words[..<words.startIndex].filter { !Self.prefixes.contains($0.text) }
+    removedWords = typed.words[..<words.startIndex].filter { !ProgramName.prefixes.contains($0.text) }
     var command = removingConnectionFlags(from: words, of: program, table)
     isForEtcdctl = program == .etcdctl
     if isForEtcdctl { command = translatedFromEtcdctl(command, table) }
@@ -40,14 +39,6 @@ package struct PastedCommand: Sendable {
     }
     statement = typed.replacingCommand(with: command)
     statement.isForBash = true
-
-    // The pipeline after `< FILE` is rebuilt from its words for the system shell, so restore their original quotes.
-    let isComparison = command.last?.bytes.last == UInt8(ascii: ")")  // `mod(/a) < 3` reads no file.
-    guard typed.tail?.kind == .read, !isComparison else { return }
-    let pipelineStart = command.count + 2  // After `<` and the file.
-    for (index, word) in statement.words.enumerated().dropFirst(pipelineStart) where word.origin == .quoted {
-      statement.words[index] = Word(word.quotedSource ?? word.bytes, line: word.line, column: word.column)
-    }
   }
 
   /// Removes BusyBox's prompt from `/ # etcdctl get a`, in which etch would see only a key and a comment.
@@ -67,7 +58,7 @@ package struct PastedCommand: Sendable {
         environment[name] = value
       } else if word.text == "-u" {  // `sudo -u USER`
         words = words.dropFirst()
-      } else if !Self.prefixes.contains(word.text) {
+      } else if !ProgramName.prefixes.contains(word.text) {
         return word.bytes.split(separator: UInt8(ascii: "/")).last.flatMap {
           ProgramName(rawValue: String(decoding: $0, as: UTF8.self))
         }
@@ -90,8 +81,8 @@ package struct PastedCommand: Sendable {
       }
       var flagsToKeep = table.commonFlags + [GlobalFlags.version.flag]
       var flagsToRemove = GlobalFlags.connection + V2GlobalFlags.flags
-      if case .argument(let command, _) = table.role(of: [], after: kept[...], Settings()) {
-        flagsToKeep += command.flags
+      if case .argument(let command, _) = table.parser.role(of: [], after: kept[...]) {
+        flagsToKeep += command.definition.flags
       } else if program == .etch {  // Before the command's name, etch also takes its launch flags.
         flagsToRemove = GlobalFlags.program + flagsToRemove
       }

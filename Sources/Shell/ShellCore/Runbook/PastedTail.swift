@@ -1,4 +1,6 @@
 import ShellLanguage
+import ShellSyntax
+import SystemShell
 
 /// The part of a pasted line from its first pipe or output redirection on.
 ///
@@ -10,11 +12,16 @@ struct PastedTail {
 
   /// Nil if the statement has no such part.
   init?(of statement: Statement) {
-    var words = statement.words.dropFirst(statement.commandWords.count)
-    if words.first?.sign == .read { words = words.dropFirst(2) }
-    guard let first = words.first else { return nil }
-    sign = first
-    line = SystemLine("etch " + String(decoding: words.typedText, as: UTF8.self))
+    let redirections = statement.redirections
+    if let output = redirections.output {
+      sign = output.sign
+      line = SystemLine("etch \(sign.text)" + String(decoding: output.text.words.withLineFeeds, as: UTF8.self))
+    } else if let surplus = redirections.input?.surplus, let first = surplus.first {
+      sign = first
+      line = SystemLine("etch " + String(decoding: surplus.typedText, as: UTF8.self))
+    } else {
+      return nil
+    }
   }
 
   /// Describes the first construct that would behave differently than in a shell script; nil if there is none.

@@ -1,4 +1,6 @@
 import ShellLanguage
+import ShellSyntax
+import SystemShell
 import Vocabulary
 
 // A script may mix etch's own lines with lines that were written for a system shell, such as `etcdctl put /a 1`.
@@ -17,19 +19,18 @@ extension Runbook {
   package func read(_ statement: Statement) -> (line: Line, kind: LineKind) {
     let kind = LineKind(statement, session.table, session.settings, exported: session.script.exported)
     if let pasted = kind.pasted { return (session.line(pasted.statement).pasted(asEtcdctl: pasted.isForEtcdctl), kind) }
-    let line = session.line(statement)
-    guard case .own = kind else { return (line, kind) }
-    return (session.lineStoringPipeline(line) ?? line, kind)
+    return (session.line(statement), kind)
   }
 
-  /// True for a line without a command that follows a line which needs a password.
-  package func mayBePassword(_ statement: Statement) -> Bool {
-    guard mayPrecedePassword, let first = statement.words.first else { return false }
-    if first.looksLikeFlag, statement.words.count > 1 { return false }  // Flags may precede a command.
-    guard case .own = LineKind(statement, session.table, session.settings, exported: session.script.exported) else {
-      return false
+  /// True for a line without a command that follows a line which needs a password, or that is a lone word in a file.
+  package func mayBePassword(_ line: Line, of kind: LineKind) -> Bool {
+    guard case .own = kind, case .failure = line.command, let first = line.statement.words.first,
+      !session.parser.beginsCommand(first.text)
+    else { return false }
+    guard line.statement.words.count == 1 else {
+      return mayPrecedePassword && !first.looksLikeFlag  // Flags may precede a command.
     }
-    return !session.table.beginsCommand(first.text) && session.settings.aliases[first.text] == nil
+    return mayPrecedePassword || (script?.name != "-c" && !session.table.resemblesCommand(first))
   }
 
   /// Like ``check(_:of:)``, but also points out etch's own lines if they may have been meant for Bash.
@@ -37,10 +38,12 @@ extension Runbook {
   /// - Returns: false for an `export` line, which the check has already applied, so that nothing is left to run.
   package mutating func admit(_ line: Line, of kind: LineKind) async throws -> Bool {
     defer { recordBlock(openedBy: line) }
-    if mayBePassword(line.statement) {
+    if mayBePassword(line, of: kind) {
       throw ShellError(
         "this line is not a command; it is not shown, because it may be a password",
-        remedy: "to take a password from the next line, add --interactive=false to the line before, and give it once",
+        remedy: mayPrecedePassword
+          ? "give the password on the command's line; `user` reads it from the next line with --interactive=false"
+          : "use `help` to list the commands",
         at: line.statement.words.first)
     }
     mayPrecedePassword = line.mayPrecedePassword
@@ -107,7 +110,8 @@ extension Runbook {
   /// Sets ``mayBeInBlock`` if a refused line, such as `if …; then` or `… || exit`, makes later lines conditional.
   mutating func recordBlock(openedBy line: Line) {
     guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return }
-    let opensBlock = ["then", "do", "in", "&&", "||"].contains(last.text) || last.bytes.last == UInt8(ascii: "{")
+    let opensBlock = ["then", "do", "in"].contains(last.text) || [.and, .or].contains(Separator(last)?.kind)
+      || last.bytes.last == UInt8(ascii: "{")
     if opensBlock || line.statement.words.contains(where: { $0.isKeyword("exit") }) { mayBeInBlock = true }
   }
 
@@ -122,7 +126,7 @@ extension Runbook {
     // After a `!`, the system shell would also run any etch command that follows a separator.
     guard Self.conflictingCommands.contains(name) || !session.table.beginsCommand(name),
       !SystemLine.stateBuiltins.contains(name), session.variables.findsProgram(name),
-      !words.contains(where: { $0.joinsCommands || $0.endsInSemicolon })
+      Separator(among: words) == nil, line.call.hasOnlyArguments
     else { return nil }
     let ownWay = error.remedy.map { "; otherwise, \($0)" } ?? ""
     error.remedy = "to run the system's `\(name)`, put ! before it\(ownWay)"

@@ -3,6 +3,7 @@ import Keyspace
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
+import SystemShell
 
 /// Implements `--dry-run` and `--atomic`. Writes go to an in-memory overlay, which is shown or committed at the end.
 package struct HeldWrites {

@@ -2,6 +2,7 @@ import EtcdAPI
 import Keyspace
 import ShellFlags
 import ShellLanguage
+import ShellSyntax
 import ShellTerminal
 
 /// Implements `--batch`: queues consecutive lines that each put or delete one key, and sends them together.

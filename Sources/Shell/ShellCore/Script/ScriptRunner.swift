@@ -3,6 +3,7 @@ import LineEditing
 import ShellInput
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 import ShellTerminal
 
 /// Runs a script's statements in order, and reports where one failed.
@@ -79,7 +80,7 @@ package struct ScriptRunner {
         runbook.mayPrecedePassword = false
         if isBatched, await add(line, to: &batch, &outcome) { continue }
         guard !outcome.isOver, begin(statement, &outcome) else { continue }
-        echo(statement)
+        echo(line)
         try await run(line, pasted: nil, &outcome)
       } else {
         try await classifyAndRun(statement, &runbook, &batch, &outcome)
@@ -96,7 +97,9 @@ package struct ScriptRunner {
     if isBatched, case .own = kind, await add(line, to: &batch, &outcome) { return }
     if !batch.isEmpty { await send(&batch, &outcome) }
     guard !outcome.isOver, begin(statement, &outcome) else { return }
-    if echoes, !runbook.mayBePassword(statement) { echo(statement) }
+    if echoes, interpreter != nil || !runbook.mayBePassword(line, of: kind) {
+      echo(kind.pasted == nil ? line : session.line(statement))
+    }
     outcome.isInEtcdctlLine = kind.isForEtcdctl
     defer { outcome.isInEtcdctlLine = false }
     let isContinued = interpreter == nil && line.endsInOperator
@@ -181,7 +184,7 @@ package struct ScriptRunner {
     while !outcome.isOver, let next = batch.next, begin(next, &outcome) {
       await batch.sendNext { line, printResult in
         let statement = line.statement
-        echo(statement)
+        echo(line)
         do {
           try await printResult()
           end(statement, with: nil, &outcome)
@@ -209,8 +212,9 @@ package struct ScriptRunner {
     return true
   }
 
-  private func echo(_ statement: Statement) {
-    if echoes { session.console.writeErrorLine("+ " + session.maskedText(of: statement)) }
+  private func echo(_ line: Line) {
+    guard echoes else { return }
+    session.console.writeErrorLine("+ " + session.maskedText(of: line.call, isBackground: line.statement.isBackground))
   }
 
   private func run(_ line: Line, pasted: PastedCommand?, _ outcome: inout Outcome) async throws(ExitRequest) {

@@ -1,5 +1,6 @@
 import Platform
 import ShellLanguage
+import SystemShell
 
 /// The commands and programs that a dry run or `--check` has skipped. Their output files are missing or stale.
 package struct SkippedSteps: Sendable {

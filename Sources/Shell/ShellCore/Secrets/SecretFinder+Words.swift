@@ -1,6 +1,7 @@
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 
 // Finds the secrets among the words of one command. Each function's comment shows the forms that it recognises.
 extension SecretFinder {
@@ -139,7 +140,7 @@ extension SecretFinder {
       if key != nil || item.word.origin == .hereDocument { found = secretValue(item, named: key.map(fullKey) ?? []) }
       // Treat this word as the next key, unless the current key names a secret, whose value may still follow.
       if found.isEmpty, !Secrets.isSecretName(key?.word.bytes ?? []) { key = item }
-      if item.word.endsInSemicolon { key = nil }
+      if Separator(item.word)?.kind == .semicolon { key = nil }
       return found
     }
   }
@@ -174,7 +175,7 @@ extension SecretFinder {
     !showsValues && Secrets.evidence(for: item.word.data, named: []) >= .content ? item.secret() : []
   }
 
-  private func fullKey(_ item: Item) -> [UInt8] {
+  func fullKey(_ item: Item) -> [UInt8] {
     var word = item.word
     try? variables.replace(in: &word, word.references, keepingJSON: false)
     return Viewpoint(directory: directory).key(word.bytes)

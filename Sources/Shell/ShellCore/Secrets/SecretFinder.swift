@@ -1,10 +1,12 @@
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
+import SystemShell
 import Vocabulary
 
 /// Finds the secrets in a command line, for `--echo`, errors, the history and the list of processes. A mistyped
-/// command fails, but still contains its secret, so this doesn't depend on the parser.
+/// command fails, but still contains its secret, so this guesses within each part of the line's tree.
 ///
 ///     --password x   --user joe:x   DB_PASS=x   http://joe:x@host       in any line
 ///     login joe:x    user add joe x                                     an account
@@ -63,55 +65,78 @@ package struct SecretFinder {
   }
 
   package func holdsSecret(_ text: String) -> Bool {
-    // With this flag, the text's next line is a password.
-    if text.contains("--interactive=false") { return true }
-    let statements = try? Tokenizer.statements(in: text, rule: table.systemLineRule(settings))
-    let lines = statements?.map(\.words) ?? text.split(separator: "\n").map(Self.roughWords)
-    return lines.contains { !secrets(in: $0).isEmpty }
+    if Self.announcesPassword(text) { return true }
+    let parser = settings.parser(table)
+    guard let statements = try? parser.statements(in: text) else {
+      return text.split(separator: "\n").contains { !secrets(in: [Word](roughlySplitting: $0)).isEmpty }
+    }
+    return statements.contains { holdsSecret(parser.parse($0)) }
   }
 
-  package func secrets(in words: [Word]) -> [Secret] {
-    if let pipe = words.indices.dropLast(2).first(where: { words[$0].sign == .pipe && words[$0 + 1].isKeyword("each") })
-    {
-      return secrets(in: words, aroundLoopAt: pipe)
+  /// True if the text has the flag after which the next line is a password.
+  package static func announcesPassword(_ text: String) -> Bool { text.contains("--interactive=false") }
+
+  /// Ignores a secret in the command of an alias, which the line doesn't show.
+  package func holdsSecret(_ call: Call) -> Bool {
+    secrets(in: call).contains { part, secrets in
+      let words = part.words
+      return secrets.contains { $0.index >= part.leadingWords.count || !words[$0.index].isFromAlias }
     }
+  }
+
+  /// The secrets of each part of a line, by their positions among that part's words.
+  package func secrets(in call: Call) -> [(part: Call.Part, secrets: [Secret])] {
+    let parts = call.parts
+    var finder = self
+    return parts.indices.map { index in
+      let part = parts[index]
+      let words = part.words
+      var found = finder.secrets(in: words)
+      let next = parts[(index + 1)...].first?.leadingWords ?? []
+      switch part.consumer {
+      case .each:  // The items are judged by the words that select them, as in `find password`.
+        if next.count > 1, let selector = words.dropFirst().first(where: { Secrets.isSecretName($0.bytes) }) {
+          finder.variables.setParameter(selector.bytes, as: next[1].text)
+        }
+      case .put:
+        guard let line = part.command.systemLine, finder.holdsSecret(in: line, storedBy: next) else { break }
+        let start = part.command.redirections.sign == nil ? words.count - 1 : part.leadingWords.count + 1
+        found += words.indices.dropFirst(start).flatMap { Item(words[$0], at: $0).secret() }
+      case nil: break
+      }
+      return (part, found)
+    }
+  }
+
+  /// In `get K | jq … | put K`, the new value is in the program's arguments.
+  private func holdsSecret(in line: SystemLine, storedBy put: [Word]) -> Bool {
+    let item = Item(Word(line.text), at: 0)
+    let operands = arguments(in: put.dropFirst().map { Item($0, at: nil) }[...], of: table["put"])
+    let hasSecretKey = !showsValues && operands.contains { Secrets.isSecretName(fullKey($0)) }
+    return hasSecretKey || holdsSecret(inSystemLine: item)
+  }
+
+  /// Searches words that have no tree, such as a program's arguments, or one part of a tree.
+  package func secrets(in words: [Word]) -> [Secret] {
     let items = words.enumerated().map { index, word in Item(word, at: index) }
     if let first = items.first, first.text == loginPassword, !table.beginsCommand(first.text) { return first.secret() }
-    var finder = self
-    var found: [Secret] = []
-    var start = 0
-    // Split the line into commands at its operators, except in a transaction, where `>` and `;` mean something else.
-    let isOneCommand = items.contains { [.requests, .comparisons].contains(table[$0.text]?.syntax) }
-    for (index, word) in words.enumerated() where !isOneCommand {
-      let isOperator = word.sign != nil || word.isKeyword("&&") || word.isKeyword("||")
-      guard isOperator || word.endsInSemicolon else { continue }
-      // Split `put /db/password a; b` only if `b` is a command or client, as the separator may be part of the value.
-      let takesValue = table[items[start].text]?.parameters.last?.kind == .value
-      let next = items[(index + 1)...].first
-      if word.sign == nil, takesValue, let next, !table.beginsCommand(next.text), !next.isClientName { continue }
-      found += finder.secrets(inCommand: items[start..<(isOperator ? index : index + 1)], before: items[index...])
-      start = index + 1
+    // In a transaction, `>` and `;` mean something else.
+    if items.contains(where: { [.requests, .comparisons].contains(table[$0.text]?.syntax) }) {
+      return secrets(inCommand: items[...], before: [])
+    }
+    // Split `put /db/password a; b` only if `b` is a command or client, as the separator may be part of the value.
+    let commands = words.possibleCommands { index, start in
+      guard table[items[start].text]?.parameters.last?.kind == .value, let next = items[(index + 1)...].first else {
+        return false
+      }
+      return !table.beginsCommand(next.text) && !next.isClientName
+    }
+    return commands.flatMap { range, followsOperator in
+      var finder = self
       // A pipe or redirection is followed by a program or file, and not by a mistyped etch command.
-      if word.sign != nil { finder.suspectsTypos = false }
+      if followsOperator { finder.suspectsTypos = false }
+      return finder.secrets(inCommand: items[range], before: items[range.upperBound...])
     }
-    return found + finder.secrets(inCommand: items[start...], before: [])
-  }
-
-  /// Searches both sides of `| each NAME`. The items are judged by the words that select them, as in `find password`.
-  private func secrets(in words: [Word], aroundLoopAt pipe: Int) -> [Secret] {
-    guard depth < Self.depthLimit else { return words.indices.flatMap { Item(words[$0], at: $0).secret() } }
-    let start = pipe + 3
-    var finder = nested
-    if let selector = words[..<pipe].dropFirst().first(where: { Secrets.isSecretName($0.bytes) }) {
-      finder.variables.setParameter(selector.bytes, as: words[pipe + 2].text)
-    }
-    return secrets(in: Array(words[..<pipe]))
-      + finder.secrets(in: Array(words[start...])).map { Secret(index: start + $0.index, range: $0.range) }
-  }
-
-  /// Splits a text with a syntax error, or one for another shell.
-  private static func roughWords(_ text: Substring) -> [Word] {
-    text.split { " \t\"'".contains($0) }.map { Word(String($0)) }
   }
 
   var nested: SecretFinder {
@@ -133,7 +158,7 @@ package struct SecretFinder {
     }
     // Find the command's name, after any flags, assignments, endpoints, and prefixes such as `sudo`.
     let operands = arguments(in: typed, of: nil).drop { item in
-      item.word.assignment != nil || item.word.looksLikeEndpoint || PastedCommand.prefixes.contains(item.text)
+      item.word.assignment != nil || item.word.looksLikeEndpoint || ProgramName.prefixes.contains(item.text)
     }
     guard let first = operands.first, let start = typed.firstIndex(where: { $0.text == first.text }) else {
       return secrets(inSettings: typed)
@@ -223,7 +248,7 @@ package struct SecretFinder {
   private func holdsSecret(inSystemLine item: Item) -> Bool {
     var finder = nested
     finder.suspectsTypos = false
-    return !secretValue(item, named: []).isEmpty || !finder.secrets(in: Self.roughWords(item.text[...])).isEmpty
+    return !secretValue(item, named: []).isEmpty || !finder.secrets(in: [Word](roughlySplitting: item.text)).isEmpty
   }
 
   /// The words that are neither flags nor their values. An unknown flag in the place of a value, as in `put KEY -x`,
@@ -256,7 +281,7 @@ extension SecretFinder.Item {
     word.bytes.count > 1 && (1...2).contains(text.unicodeScalars.prefix(while: \.properties.isDash).count)
   }
 
-  fileprivate var isClientName: Bool { LineKind.isClientName(word.bytes[...]) }
+  fileprivate var isClientName: Bool { ProgramName.isAtEnd(of: word.bytes[...]) }
 }
 
 extension Session {

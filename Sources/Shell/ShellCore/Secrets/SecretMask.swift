@@ -1,6 +1,7 @@
 import EtcdAPI
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 
 /// Hides a command line's secrets in the messages that quote the line, because messages often end up in a log.
 ///
@@ -13,14 +14,25 @@ package struct SecretMask {
   private var secrets: Set<String> = []
   /// The secrets that could be words of a message. They are masked at its start, as in `*** is not a valid lease ID`.
   private var possibleSubjects: [String] = []
+  private let parser: Parser
 
+  /// For words that have no tree, such as the program's arguments.
+  ///
   /// - Parameter showsValues: true to hide only the passwords of logins.
-  package init(_ words: [Word], table: CommandTable, showsValues: Bool = false, loginPassword: String? = nil) {
+  package init(_ words: [Word], table: CommandTable, showsValues: Bool = false) {
+    self.init(.command(SimpleCommand(nil, words: words, nameCount: 0)), table: table, showsValues: showsValues)
+  }
+
+  init(_ call: Call, table: CommandTable, showsValues: Bool, loginPassword: String? = nil) {
+    parser = table.parser
     var finder = SecretFinder(table: table)
     finder.loginPassword = loginPassword
     finder.showsValues = showsValues
     finder.showsCommitHashes = true
-    let found = finder.secrets(in: words)
+    for (part, secrets) in finder.secrets(in: call) { add(secrets, in: part.words) }
+  }
+
+  private mutating func add(_ found: [SecretFinder.Secret], in words: [Word]) {
     let secretIndices = Set(found.map(\.index))
     let otherWords = words.indices.filter { !secretIndices.contains($0) }.map { words[$0] }
     for secret in found {
@@ -83,7 +95,7 @@ package struct SecretMask {
     let text = word.text
     if secrets.contains(text) || applied(to: text) != text { return true }
     if secrets.contains(where: { text.hasSuffix(":\($0)") }) { return true }
-    let arguments = (try? Tokenizer.statements(in: text))?.flatMap(\.words) ?? []
+    let arguments = (try? parser.statements(in: text))?.flatMap(\.words) ?? []
     return arguments.contains { $0.bytes.count < word.bytes.count && revealsPassword($0) }
   }
 

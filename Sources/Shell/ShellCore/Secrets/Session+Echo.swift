@@ -1,27 +1,36 @@
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 
 extension Session {
-  /// The statement as `--echo` and `undo` show it. Variables keep their names, and secrets are masked.
-  func maskedText(of statement: Statement) -> String {
-    let words = statement.words
+  /// A line as `--echo` and `undo` show it. Aliases are replaced, variables keep their names, and secrets are masked.
+  package func maskedText(of call: Call, isBackground: Bool) -> String {
     var finder = secretFinder
     finder.showsValues = settings.showsSecrets
-    let secrets = Dictionary(grouping: finder.secrets(in: words), by: \.index)
+    return finder.secrets(in: call).map(Self.text).joined(separator: " | ") + (isBackground ? " &" : "")
+  }
+
+  private static func text(of part: Call.Part, masking found: [SecretFinder.Secret]) -> String {
+    let words = part.words
+    let secrets = Dictionary(grouping: found, by: \.index)
+    let programStart = words.count - (part.command.redirections.output?.words.count ?? 0)
     var shown = words.enumerated().map { index, word in
-      if word.isVariable { return word.text }
+      if word.isVariable, index < programStart { return word.text }
       if words[0].text == "export", word.isClientVariable, let name = word.assignment?.name {
         return "\(name)=\(Secrets.mask)"
       }
       if let found = secrets[index] { return word.masking(found.map(\.range)) }
       if word.origin == .hereDocument { return "<<… (\(word.bytes.count) bytes)" }
+      // The system shell needs its own quotes, which etch's would not replace.
+      if index >= programStart { return String(decoding: [word][...].typedText, as: UTF8.self) }
       return word.template == nil ? Quoting.quoted(word) : word.text
     }
     // Show a system shell line as `!LINE`, without quotes.
-    if let line = words.last, let marker = words.dropLast().last, marker.isKeyword("!") {
-      let hasSecret = secrets[words.count - 1] != nil
-      shown = shown.dropLast(2) + ["!" + (hasSecret ? Secrets.mask : line.text)]
+    if part.command.command?.runsSystemLine == true, part.command.arguments.count == 1 {
+      let index = part.leadingWords.count - 1
+      let line = part.consumer == nil ? words[index].text : String(decoding: words[index].bytes.trimmed, as: UTF8.self)
+      shown.replaceSubrange((index - 1)...index, with: ["!" + (secrets[index] == nil ? line : Secrets.mask)])
     }
-    return shown.joined(separator: " ") + (statement.isBackground ? " &" : "")
+    return shown.joined(separator: " ")
   }
 }

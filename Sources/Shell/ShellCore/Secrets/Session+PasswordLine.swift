@@ -15,11 +15,12 @@ extension Session {
 }
 
 extension Line {
-  /// True if a password on the next line would be read as a command, as after `user add NAME`, or an invalid form of it.
-  var mayPrecedePassword: Bool {
-    guard words.indices.contains(where: { words[$0].bytes.elementsEqual("user".utf8) }) else { return false }
+  /// True if a password on the next line would be read as a command, as after `user add NAME` or `login NAME`, or an
+  /// invalid form of them.
+  package var mayPrecedePassword: Bool {
+    guard words.contains(where: { $0.bytes.elementsEqual("user".utf8) || $0.isKeyword("login") }) else { return false }
     guard let parsed = (try? command.get())?.layers.last else { return true }
-    return parsed.lacksPassword
+    return parsed.lacksPassword || (parsed.command.name == "login" && !parsed.hasPasswordInWords)
   }
 
   /// True for `user add NAME --interactive=false`, and for any invalid line with that flag.
@@ -36,6 +37,8 @@ extension CommandTable.Parsed {
   fileprivate var lacksPassword: Bool {
     let flagsForPassword = command.flags.filter { $0.name.hasSuffix("-password") }
     return command.group == .auth && !flagsForPassword.isEmpty && !flagsForPassword.contains(where: flags.isGiven)
-      && !words.contains { $0.bytes.contains(UInt8(ascii: ":")) } && redirection?.input == nil
+      && !hasPasswordInWords && redirection?.input == nil
   }
+
+  fileprivate var hasPasswordInWords: Bool { words.contains { $0.bytes.contains(UInt8(ascii: ":")) } }
 }

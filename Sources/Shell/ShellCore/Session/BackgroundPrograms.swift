@@ -2,6 +2,7 @@ import Platform
 import ShellLanguage
 import ShellTerminal
 import Synchronization
+import SystemShell
 
 /// The programs that a script has started with `!PROGRAM &`.
 ///

@@ -9,11 +9,7 @@ extension Guards {
     let refusesCommands = parsed.context.syntax == .own || session.isTypedAtPrompt
     var isStored = isStored
     for layer in parsed.layers {
-      if refusesCommands, let output = layer.redirection?.output,
-        let misplaced = MisplacedCommand(in: output.line, session.table, settings)
-      {
-        throw misplaced.error(at: output.sign, hiding: session.secretFinder)
-      }
+      if refusesCommands, let refusal = layer.redirection?.output?.refusal { throw refusal }
       if isStored, layer.systemLine?.outline.hasUncheckedPipe == true {
         throw ShellError.badArguments(
           "the line was not run, because etch cannot tell whether each program in its pipeline succeeds",

@@ -2,6 +2,7 @@ import EtcdAPI
 import Keyspace
 import ShellFlags
 import ShellLanguage
+import ShellSyntax
 import ShellTerminal
 
 extension Session {
@@ -11,6 +12,11 @@ extension Session {
   /// Reads a statement with the session's aliases and variables.
   package func line(_ statement: Statement) -> Line {
     plainLine(statement) ?? Line(statement, table, settings, expander)
+  }
+
+  /// Binds a statement's tree to the session's variables.
+  package func line(_ statement: Statement, parsedAs call: Call) -> Line {
+    Line(statement, parsedAs: call, table, expander)
   }
 
   /// A fast path for a `put` or `del` without variables or operators. Nil for any other statement, or if aliases exist.
@@ -173,14 +179,14 @@ extension Invocation {
       && command.effects.isDisjoint(with: Session.waitingEffects)
   }
 
-  /// Runs the command inside a wrapper. An alias is parsed again on each run, to get its variables' current values.
+  /// Runs the command inside a wrapper. An alias is bound again on each run, to get its variables' current values.
   ///
   /// - Parameter output: receives the output in place of the wrapper's pipe, file or console.
   package func runInner(on output: Console? = nil) async throws {
     guard var inner else { preconditionFailure("\(command.name) has no command inside it") }
-    if let statement = inner.aliasUse {
+    if let call = inner.aliasUse {
       let redirection = inner.redirection
-      inner = try session.line(statement).command.get()
+      inner = try session.line(Statement(words: []), parsedAs: call).command.get()
       inner.redirection = redirection
     }
     inner.context = LineContext(context.syntax, feedsPut: command.syntax == .usual)  // See `storesPipeline`.

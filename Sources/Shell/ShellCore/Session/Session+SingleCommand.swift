@@ -1,4 +1,5 @@
 import ShellLanguage
+import ShellSyntax
 
 extension Session {
   /// Runs the command on etch's command line, commits its writes if it is atomic, and returns the exit status.

@@ -17,7 +17,7 @@ extension Session {
   /// Records the start of a typed line. `undo` reverses all writes of such a line together.
   func beginUndoGroup(for line: Line) {
     let name = (try? line.command.get().command.name) ?? ""
-    let text = maskedText(of: line.statement)
+    let text = maskedText(of: line.call, isBackground: line.statement.isBackground)
     withWriteLog { $0.beginLine(name, text: text.truncated(to: Self.quotedLineWidth)) }
   }
 

@@ -185,6 +185,7 @@ package final class Session: Sendable {
   package var format: OutputFormat { state.withLock { $0.settings.format } }
   package var isHex: Bool { state.withLock { $0.settings.isHex } }
   var showsFrames: Bool { state.withLock { $0.settings.showsFrames } }
+  var aliases: [String: [Word]] { state.withLock { $0.settings.aliases } }
   var hasAliases: Bool { state.withLock { !$0.settings.aliases.isEmpty } }
 
   package func withWriteLog<Value: Sendable>(_ body: (inout WriteLog) -> Value) -> Value {

@@ -51,7 +51,7 @@ package struct Settings: Sendable {
   package var decodesValues = true
   /// Shows output in a pager if it doesn't fit on the screen.
   var isPaging = true
-  /// The names defined by `alias`. The first word of each value is a command.
+  /// The names defined by `alias`, with their words as they were read. The first of those is a command.
   package var aliases: [String: [Word]] = [:]
   /// The names defined by `context`.
   package var contexts: [String: Connection] = [:]
@@ -59,19 +59,4 @@ package struct Settings: Sendable {
   package init() {}
 
   package var treatsWarningsAsErrors: Bool { warningsAsErrors != .off }
-
-  /// Replaces an alias at the beginning of the words by its command.
-  ///
-  ///     alias ll lease list -l        ll -w json  ->  lease list -l -w json
-  package func expanded(_ words: [Word]) -> [Word] {
-    guard !aliases.isEmpty, let first = words.first, let definition = aliases[first.text] else { return words }
-    // Give each word the alias's position, so that errors point at what the user typed.
-    let relocated = definition.map { word in
-      var word = word
-      word.line = first.line
-      word.column = first.column
-      return word
-    }
-    return relocated + words.dropFirst()
-  }
 }

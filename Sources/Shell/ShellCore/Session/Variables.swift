@@ -4,6 +4,7 @@ import ShellFlags
 import ShellLanguage
 import ShellOutput
 import ShellTerminal
+import SystemShell
 
 /// A session's variables, which are set with `-v` or `let`.
 package struct Variables: Sendable {

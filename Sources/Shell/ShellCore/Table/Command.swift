@@ -2,6 +2,7 @@ import EtcdAPI
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 
 /// A command: everything that the parser, help, hints, completion, the read-only check and the completion scripts know
 /// about it. It runs the same way on remote and embedded nodes, at the prompt, in a script and as a one-shot.
@@ -28,7 +29,7 @@ package final class Command: Sendable {
   /// The kind of result, which decides the output formats that the command supports.
   package let output: CommandOutput.Kind
   package let place: Place
-  package let syntax: Syntax
+  package let syntax: ArgumentSyntax
   /// True if a trailing `&` runs the command in the background.
   package let runsInBackground: Bool
   /// etcdctl's message for a wrong number of words, if it has one.
@@ -66,37 +67,6 @@ package final class Command: Sendable {
     }
   }
 
-  /// How the words after a command's name are read.
-  package enum Syntax: Sendable {
-    /// Flags may stand anywhere.
-    case usual
-    /// `watch KEY -- PROGRAM`
-    case programAfterDashes
-    /// Flags, and then requests with their own flags: `txn`.
-    case requests
-    /// Comparisons, or a flag and then a command that this one runs: `assert`.
-    case comparisons
-    /// The words are taken as they are.
-    case literal
-    /// The last words are a command that this one runs: `time`.
-    case wrapper
-    /// A wrapper that also takes the pipe after its command: `let`.
-    case assignment
-    /// The last words are a command that this one only describes: `explain`.
-    case quotation
-    /// The whole line is kept for later, with its variables and operators: `alias`.
-    case definition
-    /// Follows a pipe, and its last words are a command that it runs for each item: `each`.
-    case loop
-
-    var takesCommand: Bool {
-      switch self {
-      case .wrapper, .assignment, .quotation, .comparisons, .loop: true
-      case .usual, .programAfterDashes, .requests, .literal, .definition: false
-      }
-    }
-  }
-
   /// True if the command can show or change the members, and not only their data.
   var concernsMembers: Bool {
     switch group {
@@ -124,7 +94,7 @@ package final class Command: Sendable {
     flags: [any CommandFlag] = [], promptFlags: [any CommandFlag] = [], details: String = "", examples: [String] = [],
     effects: Effects = [],
     except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, output: CommandOutput.Kind = .any,
-    place: Place = .anywhere, syntax: Syntax = .usual, runsInBackground: Bool = false, arityMessage: String? = nil,
+    place: Place = .anywhere, syntax: ArgumentSyntax = .usual, runsInBackground: Bool = false, arityMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil,
     listsItems: (@Sendable (FlagValues) -> Bool)? = nil,
     optionsType: (any CommandOptions.Type)? = nil, asking loss: Loss? = nil,
@@ -171,10 +141,6 @@ package final class Command: Sendable {
     takesOnlyKeysAndValues = parameters.allSatisfy { $0.kind == .key || $0.kind == .value }
     minimumWords = parameters.count { !$0.isOptional }
     maximumWords = parameters.contains { $0.isRepeated } ? Int.max : parameters.count
-  }
-
-  package var readsFlags: Bool {
-    syntax == .usual || syntax == .programAfterDashes || syntax == .requests || syntax == .comparisons
   }
 
   /// False for commands that work on files, or on the session itself.

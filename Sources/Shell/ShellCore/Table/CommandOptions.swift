@@ -1,6 +1,7 @@
 import EtcdAPI
 import ShellFlags
 import ShellOutput
+import ShellSyntax
 
 /// A command's arguments and flags as a typed value. The initializer throws the usage errors.
 ///
@@ -17,7 +18,7 @@ extension Command {
     _ name: String, aliases: [String] = [], group: Group, summary: String, parameters: [Parameter] = [],
     flags: [any CommandFlag] = [], promptFlags: [any CommandFlag] = [], details: String = "", examples: [String] = [],
     effects: Effects = [], except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil,
-    output: CommandOutput.Kind = .any, place: Place = .anywhere, syntax: Syntax = .usual,
+    output: CommandOutput.Kind = .any, place: Place = .anywhere, syntax: ArgumentSyntax = .usual,
     runsInBackground: Bool = false, arityMessage: String? = nil,
     plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)? = nil, asking loss: Loss? = nil,
     listsItems: (@Sendable (FlagValues) -> Bool)? = nil,

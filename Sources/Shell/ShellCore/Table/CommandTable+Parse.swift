@@ -1,6 +1,7 @@
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 import Vocabulary
 
 extension CommandTable {
@@ -18,24 +19,24 @@ extension CommandTable {
     /// Holds the next three properties on the heap, because few lines have them, and every line is copied several times.
     final class Nesting: Sendable {
       let inner: Parsed?
-      let aliasUse: Statement?
+      let aliasUse: Call?
       let loop: Loop?
 
-      init(inner: Parsed?, aliasUse: Statement?, loop: Loop?) {
+      init(inner: Parsed?, aliasUse: Call?, loop: Loop?) {
         self.inner = inner
         self.loop = loop
         self.aliasUse = aliasUse
       }
     }
 
-    /// The command that a wrapper such as `time` or `let` runs. For `each`, the command that gives the items.
+    /// The command that a wrapper such as `time` or `let` runs. For `each` and `put`, the command before the pipe.
     package var inner: Parsed? {
       get { nesting?.inner }
       set { nesting = Nesting(inner: newValue, aliasUse: aliasUse, loop: loop) }
     }
 
-    /// The words as they were typed, if the first is an alias.
-    var aliasUse: Statement? {
+    /// The tree with its variables still in place, if the command comes from an alias.
+    var aliasUse: Call? {
       get { nesting?.aliasUse }
       set { nesting = Nesting(inner: inner, aliasUse: newValue, loop: loop) }
     }
@@ -60,66 +61,6 @@ extension CommandTable {
   package func parse(_ words: [Word], globals: [Flag]? = nil) throws(ShellError) -> Parsed {
     let head = try head(of: words[...], globals: globals)
     return try parse(words[head.end...], after: head, globals: globals)
-  }
-
-  /// A command's name, and the flags before it.
-  struct Head {
-    var parsed: Parsed
-    let first: Word
-    /// The command's own flags that stand before its name, or between its two words.
-    var earlyFlags: [Word] = []
-    /// The position after the name.
-    let end: Int
-  }
-
-  func head(of words: ArraySlice<Word>, globals: [Flag]? = nil) throws(ShellError) -> Head {
-    let globals = globals ?? commonFlags
-    var flags = FlagValues()
-    var position = words.startIndex
-    var earlyFlags: [Word] = []
-    try skipFlags(words, &position, globals, &flags, &earlyFlags)
-    guard position < words.endIndex else { throw .noCommand }
-    let first = words[position]
-    position += 1
-
-    if let command = singleWordCommands[first.bytes] {
-      return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: earlyFlags, end: position)
-    }
-    let name = canonicalFirstWord(first.text)
-    let family = family(name)  // The subcommands, such as `lease grant` for `lease`.
-    let command: Command
-    if !family.isEmpty {
-      let afterFirst = (position, earlyFlags)
-      try skipFlags(words, &position, globals, &flags, &earlyFlags)
-      let second = position < words.endIndex ? words[position] : nil
-      if let second, let found = self["\(name) \(canonicalSecondWord(second.text, name))"] {
-        command = found
-        position += 1
-      } else if let found = self[name] {
-        command = found
-        (position, earlyFlags) = afterFirst
-      } else if let help = self["help"], flags[GlobalFlags.help] || program != .etch {
-        // As in etcdctl, a family without a valid subcommand shows its help.
-        return Head(parsed: Parsed(command: help, words: [first]), first: first, end: words.endIndex)
-      } else {
-        throw Self.unknownSubcommand(name, family, first, Array(words[position...]))
-      }
-    } else if let found = self[name] {
-      command = found
-    } else {
-      // Report a word that lost a backslash, such as `\q`, as an unknown command. `checkTyping` would advise quoting
-      // the word, which can't help.
-      if let typed = first.sourceIfLossy { throw unknownCommand(Word(typed, line: first.line, column: first.column)) }
-      if !first.isFromCommandLine { try first.checkTyping() }
-      if let meant = first.plainFlag { throw Self.typographicDash(first, meant) }
-      throw unknownCommand(first, before: Array(words[position...]))
-    }
-    return Head(parsed: Parsed(command: command, flags: flags), first: first, earlyFlags: earlyFlags, end: position)
-  }
-
-  /// The command that the words name, even if the rest of them is invalid.
-  package func command(namedIn words: [Word], globals: [Flag]) -> Command? {
-    try? head(of: words[...], globals: globals).parsed.command
   }
 
   /// Parses the words after a command's name.
@@ -164,85 +105,6 @@ extension CommandTable {
     return isBare && !["--help", "-h", "--"].contains(word.text)
   }
 
-  /// True if the word is a command's name, or the first of its two words.
-  package func beginsCommand(_ word: String) -> Bool {
-    let name = canonicalFirstWord(word)
-    return self[name] != nil || !family(name).isEmpty
-  }
-
-  /// True if the words are a command's name, or flags followed by a one-word name.
-  func endsInName(_ words: ArraySlice<Word>) -> Bool {
-    guard let first = words.first, let last = words.last else { return false }
-    guard words.count == 1 || first.looksLikeFlag else { return self["\(first.text) \(last.text)"] != nil }
-    return singleWordCommands[last.bytes] != nil || singleWordCommands[Array(canonicalFirstWord(last.text).utf8)] != nil
-  }
-
-  /// The first word of a command as the table spells it. etcdctl accepts an unambiguous prefix, and etch any case.
-  package func canonicalFirstWord(_ typed: String) -> String {
-    func isKnown(_ word: String) -> Bool { self[word] != nil || !family(word).isEmpty }
-    if isKnown(typed) { return typed }
-    switch program {
-    case .etch: return isKnown(typed.lowercased()) ? typed.lowercased() : typed
-    case .etcdctl:
-      // Try the commands of etcdctl 3.5 first, so that newer commands don't make its abbreviations ambiguous.
-      let first = uniqueMatchOrTyped(EtcdctlCommands.names.map(Self.firstWord), beginningWith: typed)
-      return first != typed
-        ? first : uniqueMatchOrTyped(EtcdctlCommands.laterNames.map(Self.firstWord), beginningWith: typed)
-    case .etcdutl: return typed
-    }
-  }
-
-  /// The subcommand of `first` as the table spells it, by the same rules as ``canonicalFirstWord(_:)``.
-  package func canonicalSecondWord(_ typed: String, _ first: String) -> String {
-    if self["\(first) \(typed)"] != nil { return typed }
-    switch program {
-    case .etch: return self["\(first) \(typed.lowercased())"] != nil ? typed.lowercased() : typed
-    case .etcdctl:
-      return uniqueMatchOrTyped(family(first).map { String($0.name.dropFirst(first.count + 1)) }, beginningWith: typed)
-    case .etcdutl: return typed
-    }
-  }
-
-  private static func firstWord(_ name: String) -> String { String(name.prefix { $0 != " " }) }
-
-  private func uniqueMatchOrTyped(_ names: [String], beginningWith typed: String) -> String {
-    let matching = Set(names.filter { $0.hasPrefix(typed) })
-    return matching.count == 1 ? matching.first! : typed
-  }
-
-  private func skipFlags(
-    _ words: ArraySlice<Word>, _ position: inout Int, _ globals: [Flag], _ flags: inout FlagValues,
-    _ earlyFlags: inout [Word]
-  ) throws(ShellError) {
-    while position < words.endIndex, words[position].looksLikeFlag {
-      try readEarlyFlag(words, &position, globals, into: &flags, others: &earlyFlags)
-    }
-  }
-
-  /// Reads a flag that stands before the command it belongs to, as in `--cluster=true endpoint health`.
-  ///
-  /// - Parameters:
-  ///   - known: the flags to read into `flags`.
-  ///   - others: receives any other flag with its value, to be read again once the command is known.
-  package func readEarlyFlag(
-    _ words: ArraySlice<Word>, _ position: inout Int, _ known: [Flag], into flags: inout FlagValues,
-    others: inout [Word]
-  ) throws(ShellError) {
-    let start = position
-    var trialFlags = flags
-    if (try? FlagReader(flags: known, commandName: nil).read(words, &position, into: &trialFlags)) != nil {
-      flags = trialFlags
-      return
-    }
-    position = start
-    // Accept the flags of `ls`, `grep` etc. only if the line names that command, so that `-o json get KEY` is an error.
-    let owners = commands.filter { command in
-      command.group != .navigation || words.contains { self[$0.text.lowercased()] === command }
-    }
-    let all = known + owners.flatMap(\.flags)
-    try FlagReader(flags: all, commandName: nil).read(words, &position, into: &trialFlags)
-    others += words[start..<position]
-  }
 }
 
 extension CommandTable.Parsed {
@@ -315,10 +177,7 @@ extension CommandTable.Parsed {
     }
   }
 
-  /// An argument that would end a command in a Unix shell: the first `||` if there is one, and otherwise the first.
-  private var commandSeparator: Word? {
-    words.first { $0.isKeyword("||") } ?? words.first { $0.isKeyword("&&") || $0.isKeyword("&") || $0.endsInSemicolon }
-  }
+  private var commandSeparator: Separator? { Separator(among: words) }
 
   /// The format that the user tried to select with kubectl's `-o`, in a command such as `grep` that has its own `-o`.
   private var formatAfterKubectlFlag: String? {
@@ -344,7 +203,7 @@ extension CommandTable.Parsed {
     let message = "\(command.name) does not take \(argument)"
     var error = ShellError.badArguments(message, at: extra).copyingEtcdctl(command.arityMessage)
     if let separator = commandSeparator {
-      error.remedy = ShellError.remedy(forSeparator: separator.text)
+      error.remedy = separator.remedy
     } else {
       error.usage = command.usage
       if mayLackQuotes { error.remedy = "quote any argument that contains spaces" }

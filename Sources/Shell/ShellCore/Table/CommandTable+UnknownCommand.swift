@@ -5,8 +5,19 @@ import ShellOutput
 import Vocabulary
 
 extension CommandTable {
+  /// True if a word that is no command was probably meant as one.
+  package func resemblesCommand(_ word: Word) -> Bool {
+    name(similarTo: word) != nil || CommandSpelling.first(matching: [word]) != nil
+      || !HelpTopics.commands(for: word.text).isEmpty || ProgramName(rawValue: word.text) != nil
+      || word.assignment?.value.bytes.contains { $0 != UInt8(ascii: "=") } == true  // Base64 ends in `=`.
+  }
+
+  private func name(similarTo word: Word) -> String? {
+    NearMiss.best(for: word.text, among: commands.flatMap { [$0.name] + $0.aliases } + firstWords)
+  }
+
   package func unknownCommand(_ word: Word, before arguments: [Word] = []) -> ShellError {
-    let similar = NearMiss.best(for: word.text, among: commands.flatMap { [$0.name] + $0.aliases } + firstWords)
+    let similar = name(similarTo: word)
     if program != .etch {
       let name = program.rawValue
       return ShellError(

@@ -4,6 +4,7 @@ import KeyCommands
 import Keyspace
 import ShellCore
 import ShellOutput
+import ShellSyntax
 
 /// Completes keys and directories.
 extension Completer {

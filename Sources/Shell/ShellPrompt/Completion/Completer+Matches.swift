@@ -1,5 +1,6 @@
 import Keyspace
 import ShellLanguage
+import ShellSyntax
 
 extension Completer {
   /// Possible words, before quoting.

@@ -3,6 +3,7 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellLanguage
+import ShellSyntax
 
 /// Special cases of key completion, each of which costs one extra request.
 extension Completer {

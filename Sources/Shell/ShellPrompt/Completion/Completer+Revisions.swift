@@ -5,6 +5,7 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 
 extension Completer {
   /// Suggests the revisions at which `key` changed. Text that is not a revision is completed as `KEY@REVISION`.

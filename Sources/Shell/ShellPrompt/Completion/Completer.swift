@@ -10,6 +10,7 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 import Synchronization
 
 /// Finds completions for the word at the cursor: commands, flags, their values, keys, members, leases, watches, files,
@@ -58,10 +59,10 @@ final class Completer: Sendable {
     if session.transactionPart == .comparisons {  // `txn` is reading its comparisons line by line.
       return next.isEmpty ? await completeComparison(Array(line.utf8)) : nothing
     }
-    guard let typed = TypedLine(line, cursor: cursor, rule: session.systemLineRule) else { return nothing }
+    let isRevision: (ArraySlice<UInt8>) -> Bool = { TypedRevision($0, withTimes: true) != nil }
+    guard let typed = TypedLine(line, cursor: cursor, session.parser, isRevision: isRevision) else { return nothing }
     if let completion = completeVariable(typed, cursor, before: Array(next)) { return completion }
-    let translator = session.translator
-    let expectation = translator.expectsFile(at: typed) ? .file : translator.expectation(at: typed)
+    let expectation = session.translator.expectation(at: typed)
     var value = typed
     var flag = ""  // The `--name=` before a value in the same word.
     if case .flagValue(_, let prefix) = expectation {

@@ -1,18 +1,19 @@
 import KeyCommands
 import ShellCore
 import ShellLanguage
+import ShellSyntax
 
 extension CommandTable {
   /// The possible continuations of a transaction that is typed on one line.
   func expectation(inTransaction words: ArraySlice<Word>, typed: [UInt8]) -> Expectation {
-    let tokens = OneLineTransaction.withSemicolonsApart(Array(words))
+    let tokens = Array(words).withSemicolonsApart
     let keywordIndex = tokens.lastIndex { word in OneLineTransaction.keywords.contains(where: word.isKeyword) }
     let clause = keywordIndex.map { tokens[($0 + 1)...] } ?? tokens[...]
     if let keywordIndex, ["if", "and"].contains(where: tokens[keywordIndex].isKeyword) {
       return expectation(inComparison: clause, of: Comparison.targets, followedBy: ["and", "then"])
     }
     // A request that has begun is completed like the command of the same name.
-    if !clause.isEmpty { return expectation(for: role(of: typed, after: clause, Settings()), typed: typed) }
+    if !clause.isEmpty { return expectation(for: parser.role(of: typed, after: clause), typed: typed) }
     if keywordIndex != nil { return .keyword(OneLineTransaction.requests) }
     let firstWord = Parameter("request", .choice(["if"] + OneLineTransaction.requests), repeated: true)
     return .parameter(firstWord, of: self["txn"]!, words: tokens)

@@ -1,6 +1,7 @@
 import ShellCore
 import ShellFlags
 import ShellLanguage
+import ShellSyntax
 
 /// The kinds of words that can be typed at the cursor.
 enum Expectation: Sendable {
@@ -24,13 +25,7 @@ enum Expectation: Sendable {
 extension Translator {
   func expectation(at line: TypedLine) -> Expectation {
     let words = wordsForCompletion(line.words)
-    return table.expectation(for: table.role(of: line.typed, after: words[...], settings), typed: line.typed)
-  }
-
-  /// True after an operator such as `>`, if the command takes it as a redirection (the line's tail) and not as text.
-  func expectsFile(at line: TypedLine) -> Bool {
-    guard let sign = line.words.last?.sign, sign != .pipe else { return false }
-    return translate(command: Statement(words: line.words + [Word(line.typed)])).line.tailWordCount > 0
+    return table.expectation(for: parser.role(of: line.typed, after: words[...]), typed: line.typed)
   }
 }
 
@@ -38,8 +33,9 @@ extension CommandTable {
   func expectation(for role: WordRole, typed: [UInt8]) -> Expectation {
     switch role {
     case .command: .command
-    case .subcommand(let family): .subcommand(ofFamily: family)
-    case .argument(let command, let words): expectation(of: command, after: words, typed: typed)
+    case .subcommand(let first): .subcommand(ofFamily: family(canonicalFirstWord(first)))
+    case .argument(let command, let words): expectation(of: command.definition, after: words, typed: typed)
+    case .file: .file
     case .unknown: .nothing
     }
   }

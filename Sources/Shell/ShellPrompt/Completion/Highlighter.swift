@@ -3,6 +3,7 @@ import LineEditing
 import ShellCore
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 
 /// Colours a command while it is typed. The parser that runs the line also decides here what each word is.
 ///
@@ -16,6 +17,7 @@ struct Highlighter: Sendable {
   private var table: CommandTable { translator.table }
   private var settings: Settings { translator.settings }
   private var variables: Variables { translator.variables }
+  private var parser: Parser { translator.parser }
 
   /// The number of words to colour per statement. The cost is quadratic, as each lookup parses the earlier words.
   private static let wordLimit = 64
@@ -29,24 +31,14 @@ struct Highlighter: Sendable {
     static let comment = TerminalStyle.dim
   }
 
-  func highlights(_ text: String) -> [Highlight] {
-    let bytes = Array(text.utf8)
-    guard let (pipe, each) = LoopText.find(in: bytes) else { return Self.mergedRuns(styles(of: bytes)) }
-    // The text from `each` on is etch's again, and has one more variable.
-    var translator = translator
-    let name = bytes[each...].split(whereSeparator: RequestLine.isBlank).dropFirst().first ?? []
-    translator.variables.bind(String(decoding: name, as: UTF8.self), to: .placeholder)
-    var styles = Highlighter(translator: translator).styles(of: LoopText.blanking(bytes, upTo: each))
-    styles.replaceSubrange(...pipe, with: self.styles(of: Array(bytes[..<pipe])) + [Style.command])
-    return Self.mergedRuns(styles)
-  }
+  func highlights(_ text: String) -> [Highlight] { Self.mergedRuns(styles(of: Array(text.utf8))) }
 
   /// The style of each byte.
-  private func styles(of text: [UInt8]) -> [String] {
-    let tokenizer = Tokenizer(rule: table.systemLineRule(settings)) { [translator] in
-      translator.awaitsNextLine(after: $0)
-    }
-    let line = ScannedLine(text, by: tokenizer) { readsOwnLines($0) }
+  ///
+  /// - Parameter consumerLimit: how many times to follow `| each` or `| put`. A valid line has at most one of each.
+  private func styles(of text: [UInt8], consumerLimit: Int = 2) -> [String] {
+    let continuation: Tokenizer.Continuation = { [translator] in translator.awaitsNextLine(after: $0) }
+    let line = Draft(text, parser, continuation: continuation, until: readsOwnLines)
     var styles = line.places.map { place in
       switch place {
       case .quoted, .hereDocument: Style.string
@@ -57,25 +49,41 @@ struct Highlighter: Sendable {
     }
     if let quote = line.openQuote { styles[quote] = Style.bad }
     for index in line.places.indices where line.isSystemLineStart(at: index) { styles[index] = Style.command }
-    for statement in line.statements where !line.isSystemLineStart(at: line.range(of: statement.words[0]).lowerBound) {
-      let words = statement.words.dropLast(Line(statement, table, settings).tailWordCount)  // Up to a pipe or `>`.
-      let tailOperator = statement.words.dropFirst(words.count).prefix(1).map { (word: $0, style: Style.command) }
-      let commands = CommandList(Statement(words: Array(words.prefix(Self.wordLimit))), table, settings).commands
-      for (word, style) in tailOperator + commands.flatMap({ self.styles(of: $0.words[...], in: line) }) {
-        // A word with a variable is not marked as wrong, because it may expand to a command or a flag.
-        if style == Style.bad, !variables.values.isEmpty, !word.variableParts.isEmpty { continue }
-        for index in line.range(of: word) { styles[index] = style }
+    for statement in line.statements {
+      let call = parser.parse(statement)
+      if !line.isSystemLineStart(at: statement.words[0].span.lowerBound) { paint(statement, call, in: line, &styles) }
+      guard consumerLimit > 0, let consumer = call.consumer, let (pipe, range) = consumer.place(within: text.count)
+      else { continue }
+      // The text from the keyword on is etch's again. After `each`, it has one more variable.
+      var translator = translator
+      if consumer.kind == .each, let name = consumer.call.first.arguments.first {
+        translator.variables.bind(name.text, to: .placeholder)
       }
-      if !variables.values.isEmpty { paintVariables(of: words, in: line, &styles) }
+      styles[pipe] = Style.command
+      styles.replaceSubrange(
+        range, with: Highlighter(translator: translator).styles(of: Array(text[range]), consumerLimit: consumerLimit - 1))
     }
     return styles
   }
 
+  /// Colours etch's own words, up to and including the first pipe or redirection.
+  private func paint(_ statement: Statement, _ call: Call, in line: Draft, _ styles: inout [String]) {
+    let sign = call.innermost.first.redirections.sign
+    let end = sign?.span.lowerBound ?? call.consumer?.offsets?.pipe ?? .max
+    let words = statement.words.prefix { $0.span.lowerBound < end || sign?.isFromAlias == true && $0.span == sign?.span }
+    let commands = translator.list(in: Statement(words: Array(words.prefix(Self.wordLimit)))).commands
+    var wordStyles = commands.flatMap { self.styles(of: $0.words[...], in: line) }
+    if let sign { wordStyles.append((sign, Style.command)) }
+    for (word, style) in wordStyles {
+      for index in word.span.clamped(to: styles.indices) { styles[index] = style }
+    }
+    if !variables.values.isEmpty { paintVariables(of: words, in: line, &styles) }
+  }
+
   /// Colours the variables in etch's own words. Text for the system shell may use variables that etch doesn't know.
-  private func paintVariables(of words: ArraySlice<Word>, in line: ScannedLine, _ styles: inout [String]) {
+  private func paintVariables(of words: ArraySlice<Word>, in line: Draft, _ styles: inout [String]) {
     for word in words where !word.variableParts.isEmpty {
-      let range = line.range(of: word)
-      for variable in line.variables where range.contains(variable.range.lowerBound) {
+      for variable in line.variables where word.span.contains(variable.range.lowerBound) {
         let isBeingTyped = variable.range.upperBound == line.places.count
         let isKnown = variables.values[variable.name] != nil
         if !isKnown, isBeingTyped, variables.values.keys.contains(where: { $0.hasPrefix(variable.name) }) { continue }
@@ -86,18 +94,18 @@ struct Highlighter: Sendable {
 
   /// True if the lines that follow are the command's input rather than commands, as after `txn` with only flags.
   private func readsOwnLines(_ statement: Statement) -> Bool {
-    let words = settings.expanded(statement.words)
+    let words = parser.expandingAlias(in: statement.words)
     guard let command = table[table.canonicalFirstWord(words[0].text)] else { return false }
     return [.requests, .programAfterDashes].contains(command.syntax) && words.dropFirst().allSatisfy(\.looksLikeFlag)
   }
 
-  private func styles(of words: ArraySlice<Word>, in line: ScannedLine) -> [(word: Word, style: String)] {
+  private func styles(of words: ArraySlice<Word>, in line: Draft) -> [(word: Word, style: String)] {
     var styles: [(word: Word, style: String)] = []
     let leadingWords = Array(words)
     let isPasted = pastedCommand(in: leadingWords[...]) != nil
     for (index, word) in leadingWords.enumerated() {
       let before = words.prefix(index)
-      let range = line.range(of: word)
+      let range = word.span
       if !range.isEmpty, line.isSystemLineStart(at: range.lowerBound) { break }
       // Stop inside unfinished JSON, which is split into several words now but becomes one word when complete.
       if range.lowerBound > 0, line.places[range.lowerBound - 1] == .word { break }
@@ -135,7 +143,7 @@ struct Highlighter: Sendable {
       if isKnown { return Style.command }
       return isBeingTyped && names.contains { $0.hasPrefix(word.text.lowercased()) } ? nil : Style.bad
     }
-    let role = table.role(of: word.bytes, after: words, settings)
+    let role = parser.role(of: word.bytes, after: words)
     if case .argument(let command, _) = role, command.syntax == .requests,
       OneLineTransaction.keywords.contains(where: word.isKeyword)
     {
@@ -182,84 +190,5 @@ struct Highlighter: Sendable {
       }
     }
     return highlights
-  }
-}
-
-/// A tokenized line: the kind of text at each byte (`places`), and the statements. The last may be unfinished.
-private struct ScannedLine {
-  private(set) var places: [Tokenizer.Place] = []
-  private(set) var statements: [Statement] = []
-  /// The position of a quote that is never closed.
-  private(set) var openQuote: Int?
-  private(set) var variables: [(name: String, range: Range<Int>)] = []
-  private var lineStarts = [0]
-
-  private static let placesAfterWords: [Tokenizer.Place] = [.hereDocument, .comment, .systemLine]
-
-  /// - Parameter isLast: true if no statements follow this one. The rest of the text stays plain.
-  init(_ bytes: [UInt8], by tokenizer: Tokenizer, until isLast: (Statement) -> Bool) {
-    var tokenizer = tokenizer
-    // Save the words before a here-document, comment or system shell line, where the tokenizer no longer reports them.
-    var savedWords: [Word] = []
-    for (position, byte) in bytes.enumerated() {
-      let before = tokenizer.place
-      if byte == UInt8(ascii: "$"), tokenizer.takesVariables,
-        let (name, end) = Word.variableName(in: bytes[(position + 1)...])
-      {
-        variables.append((name, position..<end))
-      }
-      let isNewline = byte == UInt8(ascii: "\n")
-      if isNewline { lineStarts.append(places.count + 1) }
-      let mayEndWords = isNewline || byte == UInt8(ascii: "#") || (byte == UInt8(ascii: "!") && before == .gap)
-      if mayEndWords, !Self.placesAfterWords.contains(before) { savedWords = Self.words(in: tokenizer) }
-      let statement = Self.read(byte, &tokenizer)
-      let place = tokenizer.place
-      if place == .quoted, before != .quoted { openQuote = places.count }
-      if before == .quoted {
-        places.append(.quoted)  // Includes the closing quote.
-      } else if isNewline, place != before {
-        places.append(.gap)  // A newline between two kinds of text belongs to neither.
-      } else {
-        places.append(place)
-      }
-      guard let statement else { continue }
-      statements.append(statement)
-      if isLast(statement) {
-        places += Array(repeating: .word, count: bytes.count - places.count)
-        return
-      }
-    }
-    if tokenizer.place != .quoted { openQuote = nil }
-    let isAfterWords = Self.placesAfterWords.contains(tokenizer.place)
-    let words = isAfterWords ? savedWords : Self.words(in: tokenizer)
-    guard !words.isEmpty else { return }
-    statements.append(Statement(words: words))
-  }
-
-  /// Returns the statement that a byte ends.
-  private static func read(_ byte: UInt8, _ tokenizer: inout Tokenizer) -> Statement? {
-    withUnsafePointer(to: byte) { pointer in
-      let buffer = UnsafeBufferPointer(start: pointer, count: 1)
-      var position = 0
-      var statement: Statement?
-      // After an error, the tokenizer may read the byte again, to skip it.
-      while position == 0 { statement = (try? tokenizer.next(buffer, &position)) ?? statement }
-      return statement
-    }
-  }
-
-  private static func words(in tokenizer: Tokenizer) -> [Word] {
-    guard let unfinished = tokenizer.unfinished else { return [] }
-    return unfinished.words + (unfinished.typed.bytes.isEmpty ? [] : [unfinished.typed])
-  }
-
-  /// True for the `!` before a line for the system shell.
-  func isSystemLineStart(at index: Int) -> Bool {
-    places[index] == .systemLine && (index == 0 || places[index - 1] != .systemLine)
-  }
-
-  func range(of word: Word) -> Range<Int> {
-    let start = lineStarts[word.line - 1] + word.column - 1
-    return start..<(places[start...].firstIndex(of: .gap) ?? places.count)
   }
 }

@@ -1,5 +1,6 @@
 import ShellCore
 import ShellLanguage
+import ShellSyntax
 
 /// Shows the missing arguments in grey after the line being typed.
 ///
@@ -7,12 +8,9 @@ import ShellLanguage
 struct Hinter: Sendable {
   let translator: Translator
 
-  private var table: CommandTable { translator.table }
-  private var settings: Settings { translator.settings }
-
   /// Returns the hint, or nil if no argument is missing. It starts with a space if the cursor is right after a word.
   func hint(_ line: String) -> String? {
-    guard let parsed = TypedLine(line, rule: table.systemLineRule(settings)), parsed.quote == nil else { return nil }
+    guard let parsed = TypedLine(line, translator.parser), parsed.quote == nil else { return nil }
     if parsed.words.isEmpty, parsed.typed.isEmpty { return nil }
     // The word at the cursor counts as complete, so the hint starts after it.
     let isInWord = parsed.start < line.utf8.count
@@ -45,7 +43,7 @@ struct Hinter: Sendable {
       // List the remaining parameters. A repeated parameter becomes optional once there is an argument. Add `[flags]`
       // if only the command's name has been typed.
       let rest = command.parameters[index...].map { $0.isRepeated && !words.isEmpty ? "[\($0.name)]..." : $0.usage }
-      let isOnlyName = words.isEmpty && !settings.expanded(line.words).contains(where: \.looksLikeFlag)
+      let isOnlyName = words.isEmpty && !translator.parser.expandingAlias(in: line.words).contains(where: \.looksLikeFlag)
       return (rest + (isOnlyName && !command.flags.isEmpty ? ["[flags]"] : [])).joined(separator: " ")
     }
   }

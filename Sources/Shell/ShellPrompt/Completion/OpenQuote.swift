@@ -1,26 +1,20 @@
 import Keyspace
 import ShellLanguage
+import ShellSyntax
 
 /// A quote that the user has opened in the word at the cursor. Tab keeps it, because the user is going to close it.
 struct OpenQuote {
   private let line: TypedLine
   let mark: String  // The quote character.
   /// The start of the word up to and including the opening quote: as typed (`source`), and unquoted (`bytes`).
-  private var head: (source: String, bytes: [UInt8]) = ("", [])
+  private let head: (source: String, bytes: [UInt8])
 
   init?(in text: String, _ line: TypedLine, cursor: Int) {
-    guard let quote = line.quote else { return nil }
+    guard let quote = line.quote, let head = line.openingQuote(in: text, cursor: cursor), head.source.hasSuffix(String(quote))
+    else { return nil }
     self.line = line
+    self.head = head
     mark = String(quote)
-    let source = Array(text.utf8)[line.start..<cursor]
-    var tokenizer = Tokenizer(rule: .firstWordOnly)
-    for index in source.indices {  // Find the last opening quote before the cursor.
-      let wasQuoted = tokenizer.place == .quoted
-      guard tokenizer.feed(source[index...index]) else { return nil }
-      guard !wasQuoted, tokenizer.place == .quoted, let word = tokenizer.unfinished?.typed else { continue }
-      head = (String(decoding: source[...index], as: UTF8.self), word.bytes)
-    }
-    guard head.source.hasSuffix(mark) else { return nil }
   }
 
   /// Quotes `word` in the style that the user began, without the closing quote.

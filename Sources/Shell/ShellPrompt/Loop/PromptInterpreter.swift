@@ -3,6 +3,7 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 import Vocabulary
 
 /// Runs a statement typed at the prompt, which also accepts other tools' commands and pasted etcdctl lines.
@@ -28,9 +29,9 @@ struct PromptInterpreter: Sendable {
     runbook = Runbook(in: session)
   }
 
-  func run(_ line: Statement) async throws {
+  func run(_ line: Statement, translatedTo commands: [Translation]? = nil) async throws {
     let translator = session.translator
-    let list = translator.translate(line)
+    let list = commands ?? translator.translate(line)
     if list.count == 1 { return try await run(list[0]) }
     // Check all commands first, so that a mistake in one keeps the whole line from running.
     if let mistake = list.first(where: { !translator.understands($0) }),
@@ -76,16 +77,16 @@ struct PromptInterpreter: Sendable {
     if command.needsApproval {
       // After `cd`, run a pasted line untranslated, because a correction's keys would be relative to the directory.
       if command.pasted != nil, !session.viewpoint.directory.isEmpty {
-        return try await execute(command.original, of: command)
+        return try await execute(session.line(command.original), of: command)
       }
       throw Correction([command.statement], because: command.reasons)
     }
     if command.isChanged, command.makesChanges || session.recordLesson(about: command.changedWords) {
-      showTranslation(command.statement)
+      showTranslation(command)
     }
     try await restoreTunnel(for: command)
     do {
-      try await execute(command.statement, of: command)
+      try await execute(session.line(command.statement, parsedAs: command.line.call), of: command)
     } catch let error as ShellError where error.missingSlashOffset != nil {  // Inserting a slash would fix it.
       guard let corrected = command.typed.corrected(for: error) else { throw error }
       // Don't offer a correction that skips confirmation. `--yes` was removed, but may remain in an alias or in `-ry`.
@@ -110,12 +111,9 @@ struct PromptInterpreter: Sendable {
     return true
   }
 
-  private func execute(_ statement: Statement, of command: Translation) async throws {
-    let parsed = session.line(statement)
-    let line = session.lineStoringPipeline(parsed) ?? parsed
+  private func execute(_ line: Line, of command: Translation) async throws {
     guard let pasted = command.pasted else { return try await session.run(line, on: nil) }
-    let isForEtcdctl = pasted.isForEtcdctl && command.pipedPut == nil  // Only etch has `| put KEY`.
-    try await runbook.runAtTopLevel { try await session.run(line.pasted(asEtcdctl: isForEtcdctl), on: nil) }
+    try await runbook.runAtTopLevel { try await session.run(line.pasted(asEtcdctl: pasted.isForEtcdctl), on: nil) }
   }
 
   /// Reconnects a lost SSH tunnel before a command runs, when ssh can use the terminal to ask for a password.
@@ -139,9 +137,7 @@ struct PromptInterpreter: Sendable {
   /// Refuses a line that would pass one of etch's commands, or a second client, to the system shell.
   private func refuseMisplacedCommands(in command: Translation) throws(ShellError) {
     if command.pasted != nil { try runbook.refuseSecondClient(in: command.layers) }
-    // etch itself runs the `put` in `SOURCE | put KEY`, so that only the programs of SOURCE remain to be checked.
-    let storing = try session.lineStoringPipeline(session.line(command.statement))?.command.get()
-    if let parsed = storing ?? command.layers.first { try Guards(of: session).checkSystemLines(of: parsed) }
+    if let parsed = command.layers.first { try Guards(of: session).checkSystemLines(of: parsed) }
   }
 
   /// Explains a word such as `cat`, which would be reported as an unknown command although `cat KEY` works.
@@ -157,8 +153,9 @@ struct PromptInterpreter: Sendable {
   }
 
   /// Prints the etch command that is about to run on the cluster, because some translations are approximate.
-  private func showTranslation(_ statement: Statement) {
-    guard (try? session.line(statement).command.get())?.command.needsNode == true else { return }
+  private func showTranslation(_ command: Translation) {
+    guard command.layers.first?.command.needsNode == true else { return }
+    let statement = command.statement
     let style = TerminalStyle(color: session.console.isColored && session.settings.isColored)
     session.console.writeError(style.paint("running: \(statement.text)".escapingControls, TerminalStyle.dim) + "\n")
   }

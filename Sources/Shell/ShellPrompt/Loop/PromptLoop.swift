@@ -4,6 +4,8 @@ import ShellCore
 import ShellInput
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
+import SystemShell
 
 /// Reads lines from a person and runs them, until Ctrl-D or `exit`.
 struct PromptLoop {
@@ -12,12 +14,14 @@ struct PromptLoop {
   let interrupts: InterruptSource
   let completer: Completer
   let suggestions: SuggestionFilter
+  let latest: LatestEntry
   let interpreter: PromptInterpreter
 
   func run() async -> Int32 {
     var start: LineStart?  // Text with which to prefill the next prompt.
     var previousEntry = ""
     while true {
+      latest.forget()
       let typed = await input.read(prompt(), start: start)
       start = nil
       switch typed {
@@ -30,11 +34,12 @@ struct PromptLoop {
         start = recall(number: text.dropFirst())
       case .line(let text):
         if !text.allSatisfy(\.isWhitespace) { previousEntry = text }
-        if session.historyFile != nil, session.translator.holdsSecret(text, in: session.viewpoint.directory) {
+        let entry = latest.read(text, in: session)
+        if session.historyFile != nil, entry.holdsSecret {
           session.note(Warning("this line may contain a secret, so it is not saved in the history"))
         }
         do throws(ExitRequest) {
-          start = try await run(text)
+          start = try await run(entry)
         } catch {
           return error.status ?? ExitStatus.success
         }
@@ -50,11 +55,10 @@ struct PromptLoop {
       return nil
     }
     let text = entry + pipe
-    let statements = try? Tokenizer.statements(
-      in: text, rule: session.systemLineRule, continuation: session.continuation)
+    let statements = try? session.parser.statements(in: text, continuation: session.continuation)
     let commands = statements?.flatMap(session.translator.translate) ?? []
     // Several commands never count as a read, because their effects may depend on variables that the first ones set.
-    let isRead = commands.count == 1 && !commands[0].makesChanges && commands[0].pipedPut == nil
+    let isRead = commands.count == 1 && !commands[0].makesChanges
     return LineStart(text, isEntered: isRead)
   }
 
@@ -94,7 +98,9 @@ struct PromptLoop {
 
   /// Runs all lines of an entry, which may have been pasted together. Stops at the first error, and reports how many
   /// lines were not run. Returns a corrected command for the user to accept, if there is one.
-  private func run(_ text: String) async throws(ExitRequest) -> LineStart? {
+  private func run(_ entry: Entry) async throws(ExitRequest) -> LineStart? {
+    let text = entry.text
+    var first = entry.first
     if PastedCommand.isCommentedOut(text) {
       session.note(Warning("a line that begins with # is a comment; to run the command, remove the #"))
     }
@@ -103,7 +109,7 @@ struct PromptLoop {
     session.push(EntryInput(entry: reader, typed: input))
     defer { session.pop() }
     while true {
-      let (result, wasInterrupted) = await runNext(reader)
+      let (result, wasInterrupted) = await runNext(reader, known: first.take())
       switch result {
       case .success(true): continue
       case .success(false):
@@ -122,14 +128,17 @@ struct PromptLoop {
   }
 
   /// Runs the next statement, which Ctrl-C cancels. The result is false if there are no more statements.
-  private func runNext(_ reader: ScriptReader) async -> (Result<Bool, any Error>, wasInterrupted: Bool) {
+  ///
+  /// - Parameter known: a statement that has been translated already.
+  private func runNext(_ reader: ScriptReader, known: (statement: Statement, commands: [Translation])?) async
+    -> (Result<Bool, any Error>, wasInterrupted: Bool) {
     let interpreter = interpreter
     let canceller = TaskCanceller<Bool, any Error>()
     let result = await interrupts.handling(canceller.cancel) {
       await canceller.start {
         Task(executorPreference: session.node.executor) {
           guard let statement = try await reader.nextStatement() else { return false }
-          try await interpreter.run(statement)
+          try await interpreter.run(statement, translatedTo: known?.statement == statement ? known?.commands : nil)
           return true
         }
       }.result

@@ -4,6 +4,7 @@ import ShellCore
 import ShellInput
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 import ShellTerminal
 import Synchronization
 
@@ -35,23 +36,23 @@ package struct PromptRunner {
     let currentSession: @Sendable () -> Session? = { sharedCompleter.withLock { $0 }?.session }
     var configuration = LineEditor.Configuration(programName: "etch")
     configuration.historyFile = Self.historyFile(in: environment)
+    let latest = LatestEntry()
     // Treat answers such as `y` as secrets too, to keep them out of the history.
     configuration.isSecret = { line in
       guard Answer(line) == nil, let session = currentSession() else { return true }
-      return session.translator.holdsSecret(line, in: session.viewpoint.directory)
+      return latest.read(line, in: session).holdsSecret
     }
     let suggestions = SuggestionFilter()
     configuration.isSuggested = { line in currentSession().map { suggestions.allows(line, $0.translator) } ?? false }
-    let rule = SystemLineRule { words in currentSession()?.systemLineRule.applies(words) ?? false }
-    configuration.isIncomplete = {
-      Tokenizer.isIncomplete($0, rule: rule, continuation: currentSession()?.continuation)
+    configuration.isIncomplete = { line in
+      currentSession().map { $0.parser.isIncomplete(line, continuation: $0.continuation) } ?? false
     }
     configuration.hinter = { line in currentSession().flatMap { Hinter(translator: $0.translator).hint(line) } }
     configuration.highlighter = { line in
       guard let session = currentSession(), plainConsole.isColored, session.settings.isColored else { return [] }
       return Highlighter(translator: session.translator).highlights(line)
     }
-    configuration.lastWord = { Tokenizer.lastWord(of: $0, rule: rule) }
+    configuration.lastWord = { currentSession()?.parser.lastWord(of: $0) }
     configuration.usesColor = plainConsole.isColored
     configuration.completer = { line, cursor in
       guard let completer = sharedCompleter.withLock({ $0 }) else {
@@ -98,7 +99,7 @@ package struct PromptRunner {
     await runStartupFile(session, interrupts)
     let prompt = PromptLoop(
       session: session, input: input, interrupts: interrupts, completer: completer, suggestions: suggestions,
-      interpreter: PromptInterpreter(session: session))
+      latest: latest, interpreter: PromptInterpreter(session: session))
     let status = await prompt.run()
     monitoring.cancel()
     await editor.close()

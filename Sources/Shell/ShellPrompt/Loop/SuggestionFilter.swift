@@ -1,5 +1,6 @@
 import ShellCore
 import ShellLanguage
+import ShellSyntax
 import Synchronization
 
 /// Decides which lines of the history are suggested to a user: none with a mistake, none that has just failed, and none
@@ -16,12 +17,11 @@ final class SuggestionFilter: Sendable {
   func allows(_ line: String, _ translator: Translator) -> Bool {
     if failed.withLock({ $0.contains(line) }) { return false }
     // Check only the first statement for mistakes, because further lines may be its input.
-    let rule = translator.table.systemLineRule(translator.settings)
-    guard let statement = try? Tokenizer.firstStatement(in: line, rule: rule) else { return false }
+    guard let statement = try? translator.parser.firstStatement(in: line) else { return false }
     // Allow commands that parse (have `layers`) or can be corrected, and any line that a variable may make valid.
     let isRecognized = translator.translate(statement).allSatisfy { !$0.layers.isEmpty || translator.understands($0) }
     guard isRecognized || statement.words.contains(where: { !$0.variableParts.isEmpty }) else { return false }
-    let statements = (try? Tokenizer.statements(in: line, rule: rule)) ?? [statement]
+    let statements = (try? translator.parser.statements(in: line)) ?? [statement]
     return !statements.flatMap(translator.translate).contains { $0.skipsConfirmation }
   }
 }

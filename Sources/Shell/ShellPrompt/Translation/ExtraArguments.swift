@@ -1,6 +1,7 @@
 import KeyCommands
 import ShellCore
 import ShellLanguage
+import ShellSyntax
 
 /// Translates commands that were given more arguments than they take in etch.
 ///
@@ -12,8 +13,7 @@ enum ExtraArguments {
   static func translate(_ words: [Word]) -> Rewrite? {
     let arguments = Array(words.dropFirst().prefix { !$0.looksLikeFlag })
     let flags = words.dropFirst(1 + arguments.count)
-    let hasSeparator = arguments.contains { $0.endsInSemicolon || ["&&", "||", "&"].contains(where: $0.isKeyword) }
-    guard arguments.count > 1, !hasSeparator else { return nil }
+    guard arguments.count > 1, Separator(among: arguments) == nil else { return nil }
     let name = words[0].text.lowercased()
     // Leave two arguments alone, because they are a key and its value, or a range.
     if arguments.count == 2, ["put", "set", "get", "del"].contains(name) { return nil }
@@ -38,7 +38,7 @@ enum ExtraArguments {
   static func commandPerName(_ statement: Statement, _ table: CommandTable, _ settings: Settings) -> [Statement] {
     let words = statement.words
     let name = words[0].text
-    guard statement.tail == nil, !statement.isBackground, settings.aliases[name] == nil else { return [statement] }
+    guard statement.redirections.sign == nil, !statement.isBackground, settings.aliases[name] == nil else { return [statement] }
     // Prefer separate `get`s to the transaction that `translate` makes, because only they report a missing key.
     if ["get", "cat"].contains(name), translate(words) != nil {
       return words.dropFirst().map { Statement(words: [Word("get"), $0]) }

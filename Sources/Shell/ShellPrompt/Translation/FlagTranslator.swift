@@ -2,6 +2,7 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 import Vocabulary
 
 /// Translates the flags of other tools in a command's words. Unknown flags are kept, so that the parser reports them.
@@ -25,10 +26,10 @@ struct FlagTranslator {
   private static let formatFlag = "-w"
 
   static func translate(_ words: [Word], _ table: CommandTable) -> (words: [Word], reasons: [String]) {
-    guard case .argument(let command, _) = table.role(of: [], after: words[...], Settings()), command.readsFlags else {
+    guard case .argument(let command, _) = table.parser.role(of: [], after: words[...]), command.readsFlags else {
       return (words, [])
     }
-    return FlagTranslator(command, table).translate(words)
+    return FlagTranslator(command.definition, table).translate(words)
   }
 
   private init(_ command: Command, _ table: CommandTable) {

@@ -1,4 +1,5 @@
 import ShellLanguage
+import ShellSyntax
 
 /// Translates the few lines that etch can parse, but that would not do what a Unix shell user expects.
 enum MisreadCommand {
@@ -11,7 +12,7 @@ enum MisreadCommand {
     if name == "du", arguments.map(\.text) == ["-h"] {
       return (.command, statement.replacingCommand(with: [Word(name)]), "this command does not take -h in etch")
     }
-    guard statement.tail == nil, let (words, reason) = translate(name, arguments) else { return nil }
+    guard statement.redirections.sign == nil, let (words, reason) = translate(name, arguments) else { return nil }
     return (.command, statement.replacingCommand(with: words), reason)
   }
 
@@ -34,10 +35,10 @@ enum MisreadCommand {
 
   /// Turns `echo VALUE > KEY` and `echo VALUE | put KEY` into `put`. etch's `echo` would just print the operator.
   private static func correction(ofEcho arguments: [Word], in statement: Statement) -> Correction? {
-    guard let tail = statement.tail else { return nil }  // The pipe or redirection.
+    guard statement.redirections.input == nil, let output = statement.redirections.output else { return nil }
     let reason = "`put` writes a key; to write a file instead, use `!echo …`"
-    var target = statement.words.dropFirst(tail.index + 1)
-    switch tail.kind {
+    var target = output.words
+    switch output.kind {
     case .write: break
     case .pipe: guard target.popFirst()?.text == "put" else { return nil }
     case .append:

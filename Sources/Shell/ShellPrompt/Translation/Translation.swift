@@ -1,6 +1,7 @@
 import ShellCore
 import ShellFlags
 import ShellLanguage
+import ShellSyntax
 
 /// A command as it was typed at the prompt, and what it stands for.
 struct Translation {
@@ -22,7 +23,6 @@ struct Translation {
   /// True if the typed words leave no doubt about what they change, so the user need not approve the translation.
   var isCertain = false
 
-  var pipedPut: (source: Statement, put: Statement)? { line.pipedPut }
   var pasted: PastedCommand? { kind.pasted }
   var statement: Statement { line.statement }
   /// The typed command without a pasted program name and connection flags.

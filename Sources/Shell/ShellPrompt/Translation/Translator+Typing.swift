@@ -1,5 +1,6 @@
 import ShellCore
 import ShellLanguage
+import ShellSyntax
 import Vocabulary
 
 /// Recognises other tools' commands, such as `ll`, in a line that is still being typed.
@@ -19,17 +20,11 @@ extension Translator {
   }
 
   /// Translates the complete words before the cursor, so that the next word can be completed: `ll` becomes `ls -l`,
-  /// and `sudo etcdctl get` becomes `get`. Of `… | put`, only the `put` is kept. Other words are returned unchanged.
+  /// and `sudo etcdctl get` becomes `get`. Other words are returned unchanged.
   func wordsForCompletion(_ line: [Word]) -> [Word] {
-    if let pipe = line.lastIndex(where: { $0.sign == .pipe }), line.dropFirst(pipe + 1).first?.isKeyword("put") == true
-    {
-      return Array(line[(pipe + 1)...])
-    }
-    // Take the last command of `a; b`, unless a pipe or redirection hands the separators to the system shell.
-    let hasTail = line.contains { $0.sign != nil }
-    let typed = hasTail ? line : CommandList(Statement(words: line), table, settings).last.words
+    let typed = list(in: Statement(words: line)).last.words  // The last command of `a; b`.
     let words = PastedCommand(Statement(words: typed), table, settings)?.statement.words ?? typed
-    guard case .unknown = table.role(of: [], after: words[...], settings) else { return words }
+    guard case .unknown = parser.role(of: [], after: words[...]) else { return words }
     // Translate the line with a placeholder at the cursor, and keep the words that end up before the placeholder.
     let placeholder = Word("next", line: 0)
     let statement = Statement(words: words + [placeholder])

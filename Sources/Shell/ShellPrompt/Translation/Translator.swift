@@ -1,5 +1,6 @@
 import ShellCore
 import ShellLanguage
+import ShellSyntax
 import Vocabulary
 
 /// Finds the etch commands that a line at the prompt stands for: lists, pasted etcdctl lines, and commands and flags
@@ -13,22 +14,28 @@ struct Translator: Sendable {
   var variables = Variables()
   var exported: [String: Word] = [:]  // The variables from earlier `export` lines.
 
-  /// The number of leading words that are searched for a command's name. The limit keeps each keystroke fast.
-  private static let leadingWordLimit = 8
+  /// The most prefixes such as `sudo` to skip before a command's name. The limit keeps each keystroke fast.
+  private static let prefixLimit = 8
 
   /// The commands of a line, in order.
   func translate(_ line: Statement) -> [Translation] {
-    let commands = CommandList(line, table, settings).commands.flatMap {
+    let commands = list(in: line).commands.flatMap {
       ExtraArguments.commandPerName($0, table, settings)
     }
     guard commands.count > 1 else { return [translate(command: line)] }
-    let list = commands.map(translate(command:))
-    guard let rejected = list.first(where: { !understands($0) }) else { return list }
+    let separate = commands.map(translate(command:))
+    guard let rejected = separate.first(where: { !understands($0) }) else { return separate }
     // Try the line as a single command, because the separator may be plain text, as in `put /motd closed; back soon`.
     let whole = translate(command: line)
     let rejectedPartParses = !rejected.layers.isEmpty  // `layers` is empty for a command that doesn't parse.
     let isSingleCommand = whole.isValid || whole.isChanged || rejectedPartParses
-    return isSingleCommand ? [whole] : list
+    return isSingleCommand ? [whole] : separate
+  }
+
+  var parser: Parser { settings.parser(table) }
+
+  func list(in line: Statement) -> CommandList {
+    CommandList(line, parser) { PastedCommand($0, table, settings)?.statement ?? $0 }
   }
 
   /// True if the prompt can run or correct the command, or might once its variables are set.
@@ -79,13 +86,9 @@ struct Translator: Sendable {
   /// The possible meanings of the innermost command, such as the `ll` in `time ll`, best first.
   func candidates(for typed: Translation) -> [Translation] {
     let words = typed.statement.commandWords
-    let commandStart = words.indices.prefix(Self.leadingWordLimit).last { index in
-      guard case .command = table.role(of: [], after: words[..<index], settings, entersDefinitions: false) else {
-        return false
-      }
-      return true
-    }
-    guard let commandStart else { return [] }
+    // The words of an alias have its name's position.
+    guard let name = typed.line.call.innermost.first.words.first else { return [] }
+    let commandStart = words.firstIndex { $0 == name || (name.isFromAlias && $0.hasPosition(of: name)) } ?? 0
     var command = Array(words[commandStart...])
     var results: [Translation] = []
     func add(_ rewrite: Rewrite?) {
@@ -105,7 +108,7 @@ struct Translator: Sendable {
       candidate.meaning = meaning
       results.append(candidate)
     }
-    for _ in 0..<Self.leadingWordLimit {  // Each round tries all rules, then strips one ignored prefix.
+    for _ in 0..<Self.prefixLimit {  // Each round tries all rules, then strips one ignored prefix.
       guard let first = command.first, settings.aliases[first.text] == nil else { break }
       add(KubectlSpelling.translate(command))
       if let rewrite = UnixSpelling.translate(command) {

@@ -8,6 +8,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellLanguage
 @testable import ShellPrompt
+@testable import ShellSyntax
 
 /// Completes keys that need quotes or backslashes.
 enum KeyCompletion {
@@ -67,7 +68,7 @@ enum KeyCompletion {
           (directory + rest, "/k/\(segment)/v1 \(leaf)"), (key, "/k/\(segment)/\(leaf)"),
           ("put \(shared)\(rest)", "/s/\(segment) v1 \(leaf)"),
         ] {
-          let words = try Tokenizer.firstStatement(in: line + " 'team a'")?.words
+          let words = try CommandTable.standard.parser.firstStatement(in: line + " 'team a'")?.words
           #expect(words?.map(\.text) == ["put", name, "team a"] && words?[1].mayHaveVariables == false, "\(line)")
           // Outside quotes, a Unix shell has more special characters.
           if style == .backslashes { continue }

@@ -10,7 +10,9 @@ import Testing
 @testable import ShellCore
 @testable import ShellLanguage
 @testable import ShellPrompt
+@testable import ShellSyntax
 @testable import ShellTestSupport
+@testable import SystemShell
 
 @Suite("Every command stays on the cluster that was meant", .timeLimit(.minutes(10)))
 struct CommandTableClusterTests {

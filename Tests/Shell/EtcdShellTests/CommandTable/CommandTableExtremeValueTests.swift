@@ -6,6 +6,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellFlags
 @testable import ShellLanguage
+@testable import ShellSyntax
 
 /// Puts extreme values into every number and duration of the command table. A crash would take an in-memory node's data
 /// with it.

@@ -6,6 +6,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellFlags
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 /// Puts ``OddText`` into every flag, variable and argument of the shell.

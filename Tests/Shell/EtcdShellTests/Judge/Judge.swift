@@ -7,6 +7,7 @@ import TestSupport
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTestSupport
 
 /// Runs one random session against a ``FaultyEtcd``, and has each line checked as a ``Trial``.

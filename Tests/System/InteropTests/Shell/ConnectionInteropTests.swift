@@ -5,6 +5,7 @@ import Testing
 @testable import EtcdShell
 @testable import ShellCore
 @testable import ShellLanguage
+@testable import ShellSyntax
 @testable import ShellTerminal
 @testable import ShellTestSupport
 

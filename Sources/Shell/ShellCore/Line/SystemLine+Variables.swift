@@ -1,0 +1,102 @@
+import DiskIO
+import Platform
+import ShellFlags
+import ShellLanguage
+import SystemShell
+
+// What a line for the system shell does with the session's variables.
+extension SystemLine {
+  /// The files that the line writes with `>` and, unless `onlyReplaced` is true, with `>>`. Devices are left out.
+  func files(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
+    paths(with: variables, onlyReplaced: onlyReplaced).filter { !$0.hasPrefix("/dev/") }
+  }
+
+  /// The targets of `>` and `>>`, including devices, with their variables expanded.
+  func paths(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
+    outline.commands.flatMap { $0.targets(onlyReplaced: onlyReplaced) }.compactMap { $0.path(with: variables) }
+  }
+
+  /// The file of a line that is only `> FILE` or `>> FILE`; nil if the system shell might read its name differently.
+  func plainFile(with variables: Variables) -> String? {
+    let generatedTokenCount = 4  // `command -p cat >`
+    guard isFileRedirection, outline.isReliable, outline.tokens.count == generatedTokenCount + 1,
+      let name = outline.tokens.last, name.kind == .word, !name.isComputed,
+      name.variables.allSatisfy({ variables.values[$0.name] != nil })  // The shell itself sets others, such as PWD.
+    else { return nil }
+    // Bash also matches the name against files, and splits its variables.
+    let path = name.expanded(with: variables)
+    let specialCharacters = name.variables.isEmpty ? "~*?[{" : "~*?[{ \t\n"
+    return path.contains(where: specialCharacters.utf8.contains) ? nil : String(validating: path, as: UTF8.self)
+  }
+
+  /// The first variable in a target's name that is not set.
+  func unknownName(in variables: Variables) -> String? {
+    let targets = outline.commands.flatMap { $0.targets() }.filter { !$0.isComputed }
+    return targets.flatMap(\.variables).map(\.name).first { isUnset($0, variables) }
+  }
+
+  /// The error for a mistyped variable, which the system shell would take for an empty one, or for an unquoted item of
+  /// `each`, which it would split and match against file names.
+  func mistake(with variables: Variables, at word: Word?) -> ShellError? {
+    if let name = unsetNames(variables).first(where: { variables.name(similarTo: $0) != nil }) {
+      return .badArguments(
+        "there is no variable \(name)",
+        remedy: "\(variables.advice(forUnknown: name)); if it may be unset, write ${\(name)-}", at: word)
+    }
+    guard let name = outline.tokens.flatMap(\.unquotedNames).first(where: { variables.items[$0] != nil }) else {
+      return nil
+    }
+    return .badArguments(
+      "the system shell would split $\(name) at spaces, and expand its wildcards",
+      remedy: "write \"$\(name)\" in double quotes", at: word)
+  }
+
+  /// The names of the `$NAME`s that nothing sets, and that have no default.
+  func unsetNames(_ variables: Variables) -> [String] {
+    // These builtins may set any variable.
+    if outline.commands.contains(where: { [".", "eval", "source"].contains($0.name) }) { return [] }
+    let names = outline.tokens.flatMap(\.variables).filter { $0.range.count > $0.name.utf8.count }.map(\.name)
+    return names.filter { isUnset($0, variables) }
+  }
+
+  /// True if the variable is set neither by etch, the environment, the system shell nor the line itself.
+  private func isUnset(_ name: String, _ variables: Variables) -> Bool {
+    let setByShell = ["EUID", "HOSTNAME", "IFS", "OLDPWD", "PPID", "PWD", "RANDOM", "REPLY", "SECONDS", "UID"]
+    // A name that also appears without `$`, as in `f=1` or `for f in`, is assumed to be set by the line.
+    return variables.valueForPrograms(name) == nil && !setByShell.contains(name)
+      && !outline.tokens.contains { ($0.assignedName ?? $0.bareWord) == name }
+  }
+
+  /// True if the line was generated for `> FILE` or `>> FILE`, and that file is known to be unwritable.
+  func isFileUnwritable(with variables: Variables) -> Bool {
+    guard isFileRedirection, unknownName(in: variables) == nil, let first = commands.first else { return false }
+    return first.targets().compactMap { $0.path(with: variables) }.contains { path in
+      // Give up on devices, and on names that the system shell may expand further.
+      if path.hasPrefix("/dev/") || path.contains(where: "~*?[{".contains) { return false }
+      let isDirectory = access(path + "/", F_OK) == 0
+      if isDirectory { return true }
+      let exists = access(path, F_OK) == 0
+      return access(exists ? path : PosixDisk.folder(of: path), W_OK) != 0
+    }
+  }
+}
+
+extension SystemToken {
+  /// The word with `~` and its variables expanded. Nil for a name such as `out-$(date)`.
+  fileprivate func path(with values: Variables) -> String? {
+    isComputed ? nil : String(decoding: HomePath.expanded(expanded(with: values)), as: UTF8.self)
+  }
+
+  fileprivate func expanded(with values: Variables) -> [UInt8] {
+    var text = bytes
+    for (name, range) in variables.reversed() { text.replaceSubrange(range, with: values.valueForPrograms(name) ?? []) }
+    return text
+  }
+}
+
+extension Variables {
+  /// The value that `$NAME` has in the system shell.
+  func valueForPrograms(_ name: String) -> [UInt8]? {
+    values[name] ?? environmentVariable(name).map { Array($0.utf8) }
+  }
+}

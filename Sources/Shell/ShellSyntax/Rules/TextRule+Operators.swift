@@ -1,0 +1,158 @@
+import ShellLanguage
+import SystemShell
+
+// The rules for pipes and redirections.
+extension TextRule {
+  /// `echo x > FILE`, `put /a >`
+  static func strayOperator(_ site: Site) -> ShellError? {
+    guard let stray = site.command.strayOperator, let command = site.command.command else { return nil }
+    let sign = site.command.words[stray.index]
+    let quoting = "if \(sign.text) is meant as text, quote it"
+    let remedy: String
+    switch stray.reason {
+    case .lacksTarget: return .missingTarget(after: sign, remedy: quoting)
+    case .followsDashes: remedy = "to pipe or redirect, run the program with `-- sh -c '…'`"
+    case .isAmongLiteralWords where site.command.words[(stray.index + 1)...].first?.isKeyword("put") == true:
+      remedy = "to store the text, use `put KEY VALUE`"
+    case .isAmongLiteralWords: remedy = "to pipe or redirect, use the system shell: `!\(command.name) …`"
+    }
+    return .badArguments(
+      "\(sign.text) cannot be a \(sign.sign == .pipe ? "pipe" : "redirection") here", remedy: "\(remedy); \(quoting)",
+      at: sign)
+  }
+
+  /// `get /a|jq .port`, `put /a< FILE`. Keys may contain `|`, `<` or `>`, so a key is refused only if an argument
+  /// follows, and the key ends in the operator or would begin a range.
+  static func embeddedOperator(_ site: Site) -> ShellError? {
+    func mayHaveOperator(_ word: Word) -> Bool {
+      word.endsBare && (word.origin == .bare || word.mayHaveVariables) && word.bytes.contains(where: \.isOperatorSign)
+        && word.sign == nil && word.attachedOperator == nil
+    }
+    guard site.command.arguments.contains(where: mayHaveOperator) else { return nil }
+    let operands = site.parser.grammar.operands(of: site.command)
+    for (index, operand) in operands.enumerated() where operand.kind != .other && operand.kind != .program {
+      let word = operand.word
+      guard mayHaveOperator(word), let offset = word.bytes.firstIndex(where: \.isOperatorSign) else { continue }
+      let byte = word.bytes[offset]
+      let sign = Character(Unicode.Scalar(byte))
+      let next = operands[(index + 1)...].first
+      let endsInOperator = word.bytes[offset...].allSatisfy { $0 == byte }
+      // In `get /a|jq .port`, `.port` would be read as the end of a range. If the end has a `|` too, the range is real.
+      let makesRange = sign == "|" && next?.kind == .optionalKey && operands.last?.word.bytes.contains(byte) == false
+      guard (operand.kind == .file && sign == "|") || (next != nil && endsInOperator) || makesRange else { continue }
+      return .badArguments(
+        "the \(sign) in \(word.shown) would be text, and not a pipe or redirection",
+        remedy: "add spaces around the \(sign), or quote the argument to keep it as typed", at: word)
+    }
+    return nil
+  }
+
+  /// `!cd /tmp; ls | each …`, in which a Unix shell would pipe only the output of `ls`.
+  static func listBeforeConsumer(_ site: Site) -> ShellError? {
+    guard let consumer = site.consumer, consumer.followsList else { return nil }
+    let output = site.command.redirections.output
+    // In `get KEY | A && B | put KEY`, all programs work on the one value.
+    if consumer.kind == .put, output != nil { return nil }
+    let name = consumer.kind.rawValue
+    return .badArguments(
+      "only a single pipeline can give its output to `\(name)`",
+      remedy: "to take the output of several programs, put them in parentheses, as in `!(A; B) | \(name) …`",
+      at: output?.sign ?? site.command.words.last)
+  }
+
+  /// `get /a | put /b | cat`, `get /a | put /b|cat`
+  static func textAfterPut(_ site: Site) -> ShellError? {
+    guard let consumer = site.consumer, consumer.kind == .put else { return nil }
+    let hasPipe: (Word) -> Bool = { $0.origin == .bare && $0.bytes.contains(UInt8(ascii: "|")) }
+    guard let word = consumer.statement.words.first(where: { $0.sign != nil || hasPipe($0) }) else { return nil }
+    return .badArguments(
+      "a pipe or redirection cannot follow ` | put KEY`",
+      remedy: "end the line after the key and its flags; for the system's `put`, write `env put`", at: word)
+  }
+
+  /// A background job may only write to a plain file name, because etch opens that file without a system shell.
+  static func backgroundRedirection(_ site: Site) -> ShellError? {
+    if let consumer = site.consumer, site.isBackground || consumer.statement.isBackground {
+      return .badArguments(
+        "`\(consumer.kind.rawValue)` cannot run in the background", remedy: "remove the trailing &",
+        at: consumer.statement.words.first)
+    }
+    let redirections = site.command.redirections
+    guard site.isBackground, let sign = redirections.sign else { return nil }
+    guard redirections.input == nil, let output = redirections.output, output.kind != .pipe, output.words.count == 1,
+      !output.words.contains(where: { $0.origin == .bare && $0.text.contains(where: "`(*?;|&".contains) })
+    else {
+      return .badArguments(
+        "a command with a pipe or redirection cannot run in the background",
+        remedy: "remove the trailing &; a job can only write to a file, as in `watch KEY > FILE &`", at: sign)
+    }
+    // Refuse expansions such as `$(date)`. `$'…'` is allowed, because it is only a form of quoting.
+    guard BashText(output.words).expansions.contains(where: { !$0.hasPrefix("$'") }) else { return nil }
+    return .badArguments(
+      "the file name of a background job can expand only ~ and $NAME",
+      remedy: "compute the name first, as in `let day = !date +%F`, and then use $day", at: output.words.first)
+  }
+
+  /// `put /a < A B`, `put /a > LOG < FILE`
+  static func malformedRedirection(_ site: Site) -> ShellError? {
+    if let input = site.command.redirections.input {
+      if input.file == nil { return .missingTarget(after: input.sign) }
+      if let extra = input.surplus.first { return .badArguments("only one file can follow <", at: extra) }
+    }
+    guard let output = site.command.redirections.output else { return nil }
+    if output.text.words.trimmed.isEmpty { return .missingTarget(after: output.sign) }
+    if output.kind != .pipe, let input = output.words.first(where: { $0.sign == .read }) {
+      return .badArguments(
+        "the input redirection (<) must come before the output redirection (\(output.sign.text))", at: input)
+    }
+    // The lines of a here-document are kept only for the statement's first operator, and not in an alias.
+    guard output.text.rest.isEmpty, let document = output.words.first(where: { $0.origin == .hereDocument }) else {
+      return nil
+    }
+    return .badArguments(
+      "a here-document cannot be used in this pipeline", remedy: "put the text in a file instead", at: document)
+  }
+
+  /// These mean the same in etch and in the system shell, or are what a line for that shell needs.
+  private static let sharedBuiltins: Set = ["echo", "sleep", "clear", "exit", "export", "cd", "pwd"]
+  /// After a pipe, these can only mean the system's programs.
+  private static let filters: Set = ["grep", "diff", "tree"]
+
+  /// An etch command in the text for the system shell. In `get k > f && rm k`, `rm` would delete a file.
+  static func misplacedCommand(_ site: Site) -> ShellError? {
+    guard let output = site.command.redirections.output else { return nil }
+    let line = output.line
+    for command in line.commands {
+      let calls = command.nestedCalls
+      guard let name = calls.last?.first?.bareWord, !sharedBuiltins.contains(name),
+        !calls.contains(where: { ["env", "command"].contains($0.first?.programName) })
+      else { continue }
+      let isPiped = command.separator.isEmpty || command.separator == "|"  // The first program reads etch's pipe.
+      if isPiped, filters.contains(name) { continue }
+      guard isPiped ? site.parser.grammar.beginsCommand(name) : site.parser.beginsCommand(name) else { continue }
+      var advice = "write etch's command on its own line"
+      if command.separator == "||" { advice = "etch has no `||`; for a conditional write, use `txn if`" }
+      if isPiped || line.outline.tokens.contains(where: { ["xargs", "while", "for"].contains($0.bareWord) }) {
+        advice = Consumer.advice
+      }
+      let prefix = SystemLine.stateBuiltins.contains(name) ? "command" : "env"  // `env` can't run a builtin.
+      return .badArguments(
+        "the line was not run, because etch's `\(name)` cannot follow a pipe or redirection",
+        cause: "everything after | or > goes to the system shell",
+        remedy: "\(advice); for the system's `\(name)`, write `\(prefix) \(name)`", at: output.sign)
+    }
+    return nil
+  }
+}
+
+extension Consumer {
+  /// The remedy for an etch command that the system shell would run.
+  package static let advice =
+    "etch runs a command after a pipe only as ` | each NAME COMMAND`, or as a final ` | put KEY` without a value"
+}
+
+extension ShellError {
+  fileprivate static func missingTarget(after sign: Word, remedy: String? = nil) -> ShellError {
+    .badArguments("\(sign.text) needs a \(sign.sign == .pipe ? "program" : "file") after it", remedy: remedy, at: sign)
+  }
+}

@@ -1,0 +1,45 @@
+/// A simple command in a line for the system shell: a program or a builtin, with its arguments.
+package struct SystemCommand: Sendable {
+  /// Without keywords and redirections.
+  package var words: [SystemToken] = []
+  package var redirections: [(sign: String, target: SystemToken)] = []
+  /// The operator before the command, or before the block that it begins. Empty at the start of the line.
+  package var separator = ""
+  /// True in a pipeline or in parentheses, where the command can't affect the rest of the line.
+  package var isInSubshell = false
+  /// True within `$(…)` or backticks.
+  package var isSubstituted = false
+  /// The number of substitutions around the command, including `<(…)` and `>(…)`.
+  package var substitutionDepth = 0
+
+  /// The programs that run another program, each with those of its short flags that take a value.
+  private static let launchers = [
+    "sudo": "CDghpRrTtUu", "doas": "Cu", "xargs": "adEILnPs", "time": "fo", "timeout": "ks", "nice": "n", "nohup": "",
+    "env": "Cu", "exec": "a", "command": "", "setsid": "", "stdbuf": "eio",
+  ]
+
+  /// The words from the program's name on.
+  package var call: ArraySlice<SystemToken> { words.drop { $0.assignedName != nil } }
+
+  package var name: String { call.first?.programName ?? "" }
+
+  /// The call, and those that it leads to: `sudo -u me xargs rm`, `xargs rm` and `rm`.
+  package var nestedCalls: [ArraySlice<SystemToken>] {
+    var calls: [ArraySlice<SystemToken>] = []
+    var rest = call
+    while let program = rest.first {
+      calls.append(rest)
+      guard let flagsWithValues = Self.launchers[program.programName] else { break }
+      rest.removeFirst()
+      // `command -v` only looks up a name.
+      if program.programName == "command", ["-v", "-V"].contains(rest.first?.text) { break }
+      while let word = rest.first?.text {
+        let isFlag = word.hasPrefix("-")
+        guard isFlag || word.first?.isNumber == true || rest.first?.assignedName != nil else { break }
+        let hasSeparateValue = isFlag && word.count == 2 && word.last.map(flagsWithValues.contains) == true
+        rest = rest.dropFirst(hasSeparateValue ? 2 : 1)
+      }
+    }
+    return calls
+  }
+}

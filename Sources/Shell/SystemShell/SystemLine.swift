@@ -1,0 +1,58 @@
+/// A line for the system shell: the text after `!`, `|` or `>`. That shell reads it; etch only finds its commands, its
+/// pipes and the files that it writes.
+package struct SystemLine: Sendable {
+  /// The builtins that act on the shell itself, and so on the commands that follow.
+  package static let stateBuiltins: Set = [
+    ".", "alias", "cd", "declare", "eval", "export", "let", "popd", "pushd", "read", "readonly", "set", "shift",
+    "shopt", "source", "trap", "umask", "unset",
+  ]
+
+  package let text: String
+  /// True if the line was generated for `> FILE` or `>> FILE`.
+  package private(set) var isFileRedirection = false
+  /// True if the text comes from the definition of an alias.
+  package var isFromAlias = false
+  package let outline: SystemLineOutline
+
+  package init(_ text: String) {
+    self.text = text
+    outline = SystemLineOutline(text.utf8)
+  }
+
+  /// Creates the line for `> FILE` or `>> FILE`, which copies its standard input to that file.
+  package init(redirection sign: String, to file: String) {
+    // `command -p` finds `cat` even if the script has set a variable named PATH.
+    self.init("command -p cat \(sign) \(file)")
+    isFileRedirection = true
+  }
+
+  /// The commands, apart from those that compute an argument.
+  package var commands: [SystemCommand] { outline.commands.filter { !$0.isSubstituted } }
+
+  /// The words of the first command, with its program's name in place of a path.
+  package var firstWords: [String] {
+    guard let command = commands.first else { return [] }
+    return [command.name] + command.call.dropFirst().map(\.text)
+  }
+
+  /// False for a plain `> FILE`, but true for `> FILE && PROGRAM`.
+  package var runsPrograms: Bool { !isFileRedirection || outline.commands.count > 1 }
+
+  package var isWait: Bool { outline.tokens.map(\.bareWord) == ["wait"] }
+
+  /// The `&&`, `||` or `|` at the end; nil if there is none.
+  package var trailingOperator: String? {
+    guard let last = outline.tokens.last, last.kind == .separator else { return nil }
+    return ["&&", "||", "|"].contains(last.text) ? last.text : nil
+  }
+}
+
+extension SystemCommand {
+  /// The words after `>` and, unless `onlyReplaced` is true, after `>>`.
+  package func targets(onlyReplaced: Bool = false) -> [SystemToken] {
+    redirections.filter { sign, _ in
+      let sign = sign.drop(while: \.isNumber)
+      return sign == ">" || sign == ">|" || (sign == ">>" && !onlyReplaced)
+    }.map(\.target)
+  }
+}

@@ -1,0 +1,25 @@
+import TestSupport
+import Testing
+
+@testable import EtcdShell
+@testable import ShellCore
+@testable import ShellLanguage
+@testable import ShellSyntax
+
+@Suite struct TextRuleTests {
+  private static let stories = Story.all(in: "TextRules.txt")
+
+  @Test("Each rule refuses and accepts the lines of its story in TextRules.txt", arguments: stories)
+  func rule(story: Story) async throws {
+    let parser = CommandTable.standard.parser
+    try await story.tell { line in
+      let problems = parser.parse(try parser.statements(in: line)[0]).commands.flatMap(\.problems)
+      guard let problem = problems.first else { return ["accepted"] }
+      return "\(problem.rule) at column \(problem.error.column ?? 0): \(problem.error.text())".lines()
+    }
+  }
+
+  @Test func everyRuleHasAStory() {
+    #expect(Self.stories.map(\.testDescription) == TextRule.all.map(\.name))
+  }
+}
