@@ -154,7 +154,7 @@ let package = Package(
       .target(name: "Vocabulary", dependencies: ["ShellLanguage"]),
       .target(
         name: "StoredValues",
-        dependencies: ["Platform", "Essentials", "GoText", "ProtobufWire", "Documents", "JSONSyntax"],
+        dependencies: ["Platform", "Essentials", "GoText", "ProtobufWire", "Documents", "JSONSyntax", "EtcdAPI", "Keyspace", "ShellLanguage"],
         exclude: ["Kubernetes/Generated/list-kubernetes-fields"]),
       .target(
         name: "ShellOutput",
@@ -166,13 +166,13 @@ let package = Package(
         name: "ShellTerminal",
         dependencies: ["Platform", "EtcdAPI", "LineEditing", "ShellLanguage", "ShellOutput", "Essentials"]),
       .target(
-        name: "ShellInput",
-        dependencies: ["Platform", "Documents", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal", "ShellSyntax"]),
-      .target(
         name: "ShellFlags",
         dependencies: [
           "Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "Vocabulary",
         ]),
+      .target(
+        name: "ShellInput",
+        dependencies: ["Platform", "Documents", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal", "ShellSyntax", "Essentials", "EtcdAPI", "Keyspace", "ShellFlags", "StoredValues"]),
       .target(
         name: "Connections",
         dependencies: [
@@ -193,11 +193,7 @@ let package = Package(
         dependencies: ["Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal", "Platform", "JSONSyntax", "ShellCore", "Documents", "StoredValues", "ShellInput", "ShellFlags", "KeyFileFormats", "RegularExpressions", "ShellSyntax"]),
       .target(
         name: "ClusterCommands",
-        dependencies: [
-          "Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "AccessControl", "Keyspace",
-          "EtcdClient", "Diagnosis", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore",
-          "ShellInput", "ShellFlags", "Connections", crypto,
-        ]),
+        dependencies: ["Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "AccessControl", "Keyspace", "EtcdClient", "Diagnosis", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "ShellInput", "ShellFlags", "Connections", "StoredValues", crypto]),
       .target(
         name: "Browse",
         dependencies: [
@@ -210,20 +206,18 @@ let package = Package(
           "Platform", "Roff", "EtcdAPI", "ManualPages", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellFlags",
           "ShellCore", "Vocabulary",
         ]),
+      .target(name: "Scripting", dependencies: ["ShellCore", "Connections", "Essentials", "EtcdAPI", "Keyspace", "LineEditing", "Platform", "ShellFlags", "ShellInput", "ShellLanguage", "ShellOutput", "ShellSyntax", "ShellTerminal", "SystemShell", "Vocabulary", protobuf]),
       .target(
         name: "ShellPrompt",
-        dependencies: ["Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "EtcdClient", "Diagnosis", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore", "KeyCommands", "ShellHelp", "Vocabulary", "ShellSyntax", "SystemShell"]),
+        dependencies: ["Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "EtcdClient", "Diagnosis", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore", "KeyCommands", "ShellHelp", "Vocabulary", "ShellSyntax", "SystemShell", "Scripting"]),
       .target(
         name: "EtcdShell",
-        dependencies: ["Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse", "EtcdClient", "ShellInput", "ShellFlags", "Connections", "ShellHelp", "ShellPrompt", "ShellSyntax", "SystemShell", protobuf])
+        dependencies: ["Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse", "EtcdClient", "ShellInput", "ShellFlags", "Connections", "ShellHelp", "ShellPrompt", "ShellSyntax", "SystemShell", "Scripting", "StoredValues"])
     ),
     [
       .executableTarget(
         name: "etch",
-        dependencies: [
-          "Platform", "ShellCore", "ClusterCommands", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices",
-          "EtcdServer", "EtcdAPI", "DiskIO", "ShellFlags", "Recovery",
-        ],
+        dependencies: ["Platform", "ShellCore", "ClusterCommands", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices", "EtcdServer", "EtcdAPI", "DiskIO", "ShellFlags", "Recovery", "ShellInput"],
         // Otherwise 45,000 symbols are listed for other libraries, and every start reads them.
         linkerSettings: [
           .unsafeFlags(["-Xlinker", "--no-export-dynamic"], .when(platforms: [.linux], configuration: .release))
@@ -250,7 +244,7 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellTestSupport",
-        dependencies: ["ProtobufWire", "GoText", "Documents", "EtcdAPI", "EtcdServer", "Recovery", "EmbeddedCluster", "Keyspace", "EtcdClient", "LineEditing", "ShellLanguage", "StoredValues", "ShellOutput", "ShellTerminal", "ShellInput", "Connections", "ShellCore", "KeyCommands", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport", "ShellSyntax", protobuf])
+        dependencies: ["ProtobufWire", "GoText", "Documents", "EtcdAPI", "EtcdServer", "Recovery", "EmbeddedCluster", "Keyspace", "EtcdClient", "LineEditing", "ShellLanguage", "StoredValues", "ShellOutput", "ShellTerminal", "ShellInput", "Connections", "ShellCore", "KeyCommands", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport", "ShellSyntax", "Scripting", protobuf])
     ),
     tests(
       "Support",
@@ -328,7 +322,7 @@ let package = Package(
       "Client",
       .testTarget(
         name: "KeyspaceTests",
-        dependencies: ["etch", "EtcdAPI", "EtcdServer", "Keyspace", "ShellLanguage", "ShellFlags", "ShellCore", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", protobuf]),
+        dependencies: ["etch", "EtcdAPI", "EtcdServer", "Keyspace", "ShellLanguage", "ShellFlags", "ShellCore", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "StoredValues", protobuf]),
       .testTarget(
         name: "EtcdClientTests",
         dependencies: [
@@ -357,7 +351,7 @@ let package = Package(
         dependencies: ["GoText", "Documents", "EtcdAPI", "ShellLanguage", "StoredValues", "ShellOutput", "TestSupport", "ShellSyntax"]),
       .testTarget(
         name: "ShellTerminalTests",
-        dependencies: ["etch", "EtcdServer", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellCore", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax"]),
+        dependencies: ["etch", "EtcdServer", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellCore", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "Scripting"]),
       .testTarget(name: "ShellInputTests", dependencies: ["etch", "ShellInput", "TestSupport"]),
       .testTarget(name: "ShellFlagsTests", dependencies: ["ShellLanguage", "ShellFlags", "ShellCore", "EtcdShell", "ShellSyntax"]),
       .testTarget(
@@ -374,7 +368,7 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellCoreTests",
-        dependencies: ["etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "SystemShell", protobuf], exclude: ["Secrets.tsv", "SecretsInDocuments.tsv"]),
+        dependencies: ["etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "SystemShell", "Scripting", protobuf], exclude: ["Secrets.tsv", "SecretsInDocuments.tsv"]),
       .testTarget(
         name: "KeyCommandsTests",
         dependencies: ["etch", "ProtobufWire", "Documents", "EtcdAPI", "EtcdServer", "Keyspace", "EtcdClient", "ShellLanguage", "StoredValues", "ShellOutput", "ShellInput", "ShellCore", "KeyCommands", "ClusterCommands", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", protobuf]),

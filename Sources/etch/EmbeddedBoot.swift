@@ -5,6 +5,7 @@ import EtcdServer
 import Recovery
 import ServerProcess
 import ShellCore
+import ShellInput
 
 /// Starts the nodes of a session. All of them get their addresses and settings from ``EmbeddedPorts``.
 struct EmbeddedBoot {

@@ -10,6 +10,7 @@ import Testing
 @testable import ShellLanguage
 @testable import ShellSyntax
 @testable import ShellTestSupport
+@testable import StoredValues
 
 @Suite("Times of revisions", .timeLimit(.minutes(1)))
 struct RevisionTimesTests {

@@ -5,6 +5,7 @@ import Synchronization
 @testable import Connections
 @testable import EtcdShell
 @testable import KeyCommands
+@testable import Scripting
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellSyntax
@@ -60,7 +61,7 @@ final class CapturedSession: Sendable {
   ///
   /// - Returns: the exit status.
   func run(_ reader: ScriptReader) async -> Int32 {
-    let status = await Script(in: session).run([reader], showing: session.show)
+    let status = await Script(in: session, checksFirst: false).run([reader], showing: session.show)
     await session.end()
     return status
   }

@@ -9,6 +9,7 @@ import TestSupport
 
 @testable import Connections
 @testable import EtcdShell
+@testable import Scripting
 @testable import ShellPrompt
 @testable import ShellCore
 @testable import ShellInput
@@ -84,13 +85,13 @@ final class Stage: Sendable {
 
   /// Runs lines in the way of the session's mode, with the names of files moved into the folder.
   @discardableResult
-  func run(_ lines: String) async -> Outcome {
+  func run(_ lines: String, checksFirst: Bool = false) async -> Outcome {
     if session.mode == .prompt { return outcome(await type(placed(lines))) }
     if session.mode == .oneShot, let arguments = Self.arguments(in: placed(lines)) {
       return outcome(await session.runSingleCommand(arguments, showing: session.show))
     }
     let reader = ScriptReader(name: "script", text: Array((placed(lines) + "\n").utf8))
-    return outcome(await Script(in: session).run([reader], showing: session.show))
+    return outcome(await Script(in: session, checksFirst: checksFirst).run([reader], showing: session.show))
   }
 
   private func type(_ lines: String) async -> Int32 {

@@ -5,6 +5,7 @@ import Testing
 
 @testable import EtcdShell
 @testable import Keyspace
+@testable import Scripting
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage

@@ -8,6 +8,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import Scripting
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage

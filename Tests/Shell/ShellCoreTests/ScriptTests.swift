@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import EtcdShell
+@testable import Scripting
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage

@@ -4,6 +4,7 @@ import ShellOutput
 import Testing
 
 @testable import EtcdShell
+@testable import Scripting
 @testable import ShellCore
 @testable import ShellInput
 @testable import ShellLanguage

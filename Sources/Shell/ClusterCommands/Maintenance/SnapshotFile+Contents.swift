@@ -4,6 +4,7 @@ import DiskIO
 import Essentials
 import EtcdAPI
 import ShellCore
+import StoredValues
 
 // What a restore needs to know about a snapshot.
 extension SnapshotFile {

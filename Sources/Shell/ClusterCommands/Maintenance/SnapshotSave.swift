@@ -2,6 +2,7 @@ import EtcdAPI
 import Keyspace
 import Platform
 import ShellCore
+import ShellInput
 import ShellLanguage
 import ShellOutput
 

@@ -1,4 +1,5 @@
 import ClusterCommands
+import Scripting
 import ShellCore
 import ShellLanguage
 import ShellTerminal

@@ -1,5 +1,5 @@
 import KeyCommands
-import Platform
+import Scripting
 import ShellCore
 import ShellFlags
 
@@ -14,7 +14,7 @@ struct LoopPreview {
   func isPossible(for parsed: CommandTable.Parsed) async -> Bool {
     guard parsed.command === Command.source else { return changesOnlyKeys(parsed) }
     guard parsed.redirection == nil, parsed.words[0].valueParts.isEmpty,
-      !isSpecialFile(parsed.words[0].text), let reader = try? session.reader(sourcing: parsed.words[0])
+      !session.isSpecialFile(sourcing: parsed.words[0]), let reader = try? session.reader(sourcing: parsed.words[0])
     else { return false }
     reader.use(session.systemLineRule)
     let settings = session.settings
@@ -26,12 +26,6 @@ struct LoopPreview {
     } catch {
       return false
     }
-  }
-
-  /// True for a pipe or a device, whose lines would be missing after they were read here.
-  private func isSpecialFile(_ path: String) -> Bool {
-    var info = stat()
-    return stat(path, &info) == 0 && info.st_mode & S_IFMT != S_IFREG
   }
 
   private func changesOnlyKeys(_ parsed: CommandTable.Parsed) -> Bool {

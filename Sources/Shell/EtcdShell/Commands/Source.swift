@@ -1,7 +1,6 @@
-import Platform
+import Scripting
 import ShellCore
 import ShellFlags
-import ShellInput
 import ShellLanguage
 
 extension Command {
@@ -19,7 +18,7 @@ extension Command {
     let word = invocation.words[0]
     let session = invocation.session
     let reader = try session.reader(sourcing: word)
-    let verdict = await FileReviewer().preflight([reader], in: session)
+    let verdict = await ScriptCheck(before: session).run([reader])
     if verdict != ExitStatus.success { throw ExitAfterReport(status: verdict, summary: session.script.lastFailure) }
     // The -w flag of `source` applies to the commands in the file.
     let previousFormat = session.settings.format
@@ -33,30 +32,5 @@ extension Command {
       invocation.console.writeErrorLine("the rest of \(word.shown) was not run")
     }
     if status != ExitStatus.success { throw ExitAfterReport(status: status, summary: session.script.lastFailure) }
-  }
-}
-
-extension Session {
-  /// Deeper nesting is assumed to be endless recursion.
-  private static let sourceDepthLimit = 20
-
-  func reader(sourcing file: Word) throws(ShellError) -> ScriptReader {
-    guard inputDepth < Self.sourceDepthLimit else {
-      throw ShellError(
-        "cannot run \(file.shown): `source` commands are nested \(Self.sourceDepthLimit) levels deep", at: file
-      )
-    }
-    var path = file.text
-    if access(path, F_OK) != 0, !path.hasPrefix("/"), let script = input.scriptName,
-      let slash = script.lastIndex(of: "/")
-    {
-      let pathBesideScript = String(script[...slash]) + path
-      if access(pathBesideScript, F_OK) == 0 { path = pathBesideScript }
-    }
-    do {
-      return try ScriptReader.file(path)
-    } catch {
-      throw ShellError(error.message, status: error.status, at: file)
-    }
   }
 }

@@ -2,6 +2,7 @@ import Connections
 import EtcdAPI
 import ShellCore
 import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellSyntax
 

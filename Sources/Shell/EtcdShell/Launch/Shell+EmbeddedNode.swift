@@ -2,6 +2,7 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellTerminal
 

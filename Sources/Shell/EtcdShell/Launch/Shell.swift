@@ -4,12 +4,14 @@ import EtcdAPI
 import KeyCommands
 import LineEditing
 import Platform
+import Scripting
 import ShellCore
 import ShellFlags
 import ShellInput
 import ShellLanguage
 import ShellPrompt
 import ShellTerminal
+import StoredValues
 
 /// The shell's entry point: parses the command line, and runs a prompt, a script or a single command.
 public struct Shell: Sendable {
@@ -77,7 +79,9 @@ public struct Shell: Sendable {
     // Open all files first, so that a missing file doesn't stop the script halfway.
     let readers =
       if case .script(let sources) = launch.mode { try sources.map { try $0.open(console) } } else { [ScriptReader]() }
-    if launch.onlyChecks, !readers.isEmpty { return await ScriptCheck(launch, console).run(readers) }
+    if launch.onlyChecks, !readers.isEmpty {
+      return await ScriptCheck(launch.table, launch.settings, launch.variables, on: console).run(readers)
+    }
     var launchArguments: [String]?
     if launch.node == .remote, launch.needsNoNode {
       // Save the connection flags before they are reset, because suggested commands must name the user's cluster.
@@ -180,7 +184,6 @@ public struct Shell: Sendable {
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
     session.script.nodeDoubt = launch.nodeDoubt
-    session.script.reviewer = FileReviewer()
     return session
   }
 

@@ -4,6 +4,7 @@ import EtcdAPI
 import Keyspace
 import ShellCore
 import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellOutput
 
@@ -58,7 +59,7 @@ private struct Editing {
 
   /// Runs the editor, and validates and writes the result. Returns false if the user wants to edit again.
   mutating func tryOnce() async throws -> Bool {
-    let status = try await invocation.runInSystemShell(EditedFile.editor(invocation.session.variables), file.path)
+    let status = try await invocation.runInSystemShell(invocation.session.variables.editor, file.path)
     let text = try file.read()
     guard status == 0 else {
       if text == value.text { file.remove() }

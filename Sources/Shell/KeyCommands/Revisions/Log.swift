@@ -5,6 +5,7 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import StoredValues
 
 extension Command {
   private static let limit = Flag.integer("limit", "maximum number of recent changes to show")

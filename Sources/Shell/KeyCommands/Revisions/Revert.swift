@@ -5,6 +5,7 @@ import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import StoredValues
 
 extension Command {
   private static let prefix = Flag.scope(

@@ -38,7 +38,7 @@ extension Command {
       "assert mod(/app/port) > 1 --within 5s", "assert number(/app/port) > 1023",
       "assert count(/app/) >= 1 --within 30s",
       "assert --fails-with 'already exists' put /app/port 1 --if-absent",
-    ], effects: .readsKeys, syntax: .comparisons
+    ], effects: .readsKeys, syntax: .comparisons, optionsType: ComparisonForms.self
   ) { invocation in
     // Don't retry in an atomic script or a dry run, which read one fixed revision, so that waiting would be pointless.
     let limit = invocation.session.holdsWritesBack ? .zero : invocation[within]

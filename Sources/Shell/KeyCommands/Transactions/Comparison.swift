@@ -34,6 +34,11 @@ package struct Comparison {
   }
 
   init(_ words: ArraySlice<Word>, for invocation: Invocation, takesNumbers: Bool = false) async throws {
+    try self.init(words, from: invocation.viewpoint, takesNumbers: takesNumbers)
+    try await check(words, for: invocation)
+  }
+
+  private init(_ words: ArraySlice<Word>, from viewpoint: Viewpoint, takesNumbers: Bool) throws(ShellError) {
     let typed = try TypedComparison(words)
     let quantity = takesNumbers ? Quantity(rawValue: typed.target) : nil
     let includesEqual = quantity != nil && [">=", "<="].contains(typed.sign)
@@ -41,10 +46,31 @@ package struct Comparison {
     let target = quantity == nil ? typed.target : "value"
     let sign = includesEqual ? String(typed.sign.prefix(1)) : typed.sign
     let compare = try Self.compare(typed, target: target, sign: sign, at: words.first)
-    self.init(compare, from: typed.hasListedKey ? Viewpoint() : invocation.viewpoint)
+    self.init(compare, from: typed.hasListedKey ? Viewpoint() : viewpoint)
     self.quantity = quantity
     self.includesEqual = includesEqual
-    try await check(words, for: invocation)
+    if quantity != nil, Self.number(compare.value) == nil {
+      throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
+    }
+  }
+
+  /// Throws if the comparison is malformed whatever its variables hold.
+  static func checkForm(of words: ArraySlice<Word>, takesNumbers: Bool) throws(ShellError) {
+    guard let first = words.first, words.contains(where: { !$0.valueParts.isEmpty }) else {
+      if takesNumbers, try ClusterComparison(words) != nil { return }
+      _ = try Comparison(words, from: Viewpoint(), takesNumbers: takesNumbers)
+      return
+    }
+    // A variable may supply any other part, so check only a target that was typed.
+    guard let typed = try? TypedComparison(words),
+      first.valueParts.allSatisfy({ $0.lowerBound > typed.target.utf8.count }),
+      !takesNumbers || (Quantity(rawValue: typed.target) == nil && typed.target != "cluster")
+    else { return }
+    do throws(ShellError) {
+      _ = try compare(typed.target, typed.key, "=", Array("1".utf8), in: typed.line)
+    } catch {
+      throw ShellError(error.message, remedy: error.remedy, at: first)
+    }
   }
 
   private func check(_ words: ArraySlice<Word>, for invocation: Invocation) async throws {
@@ -53,9 +79,6 @@ package struct Comparison {
       let value = compare.value
       let variables = words.flatMap { VariableUses(in: $0).variables(in: value) }
       invocation.traceComparison(of: compare.key, with: value, from: variables)
-    }
-    if quantity != nil, Self.number(compare.value) == nil {
-      throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
     }
     invocation.noteLiteralQuotes(in: words)
     if quantity == .count {

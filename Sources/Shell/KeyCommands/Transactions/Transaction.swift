@@ -57,7 +57,7 @@ extension Command {
       }
       let onlyReads = (line.success + line.failure).allSatisfy { $0.first?.text == "get" }
       return [.runsLines, .readsInput, .writesKeys.when(onlyReads)]
-    }, output: .plain, syntax: .requests
+    }, output: .plain, syntax: .requests, optionsType: ComparisonForms.self
   ) { invocation in
     var request = TxnRequest()
     let document =

@@ -3,6 +3,7 @@ import EtcdAPI
 import Keyspace
 import ShellFlags
 import ShellLanguage
+import StoredValues
 
 extension Invocation {
   /// The beginning of all keys that an argument stands for: a directory with its slash, a prefix as it is, or the text

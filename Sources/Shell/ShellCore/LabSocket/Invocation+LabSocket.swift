@@ -1,5 +1,6 @@
 import EtcdAPI
 import Platform
+import ShellInput
 import ShellLanguage
 
 extension Invocation {

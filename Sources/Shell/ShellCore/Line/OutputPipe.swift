@@ -1,4 +1,5 @@
 import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellOutput
 import ShellSyntax

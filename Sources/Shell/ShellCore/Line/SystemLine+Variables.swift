@@ -1,6 +1,7 @@
 import DiskIO
 import Platform
 import ShellFlags
+import ShellInput
 import ShellLanguage
 import SystemShell
 
@@ -95,6 +96,13 @@ extension SystemToken {
 }
 
 extension Variables {
+  /// The shell command that opens the file `$1`. As in git, VISUAL or EDITOR is the start of that command, so it may
+  /// have flags and quotes.
+  package var editor: String {
+    let editor = ["VISUAL", "EDITOR"].compactMap(valueForPrograms).first { !$0.isEmpty }
+    return (editor.map { String(decoding: $0, as: UTF8.self) } ?? "vi") + #" "$1""#
+  }
+
   /// The value that `$NAME` has in the system shell.
   func valueForPrograms(_ name: String) -> [UInt8]? {
     values[name] ?? environmentVariable(name).map { Array($0.utf8) }

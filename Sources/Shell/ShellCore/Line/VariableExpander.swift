@@ -93,7 +93,7 @@ extension Statement {
 
 extension Word {
   /// How to store the word's `$` as text.
-  var adviceToKeepDollars: String {
+  package var adviceToKeepDollars: String {
     "to keep the text as typed, write \\$ or use \(origin == .hereDocument ? "<<'EOF'" : "single quotes")"
   }
 

@@ -39,6 +39,9 @@ package struct ExternalProgram {
     }
   }
 
+  /// True if one of the commands is etch or etcdctl.
+  package func callsClient(_ table: CommandTable) -> Bool { !clientCalls(table).isEmpty }
+
   func clientCalls(_ table: CommandTable) -> [ClientCall] {
     commands.compactMap { command in
       let calls = command.nestedCalls

@@ -1,6 +1,7 @@
 import Connections
 import EtcdAPI
 import Platform
+import ShellInput
 import ShellLanguage
 import ShellTerminal
 

@@ -3,10 +3,9 @@ import EtcdAPI
 import Keyspace
 import Platform
 import ShellFlags
+import ShellInput
 import ShellLanguage
 import SystemShell
-
-func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 
 extension Session {
   private static let endpointsVariable = "ETCH_ENDPOINTS"

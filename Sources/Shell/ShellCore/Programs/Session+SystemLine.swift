@@ -83,6 +83,6 @@ extension Session {
   package func remedy(forMissingProgramIn line: SystemLine) -> String? {
     let names = line.commands.compactMap { $0.nestedCalls.last?.first?.programName }
     let name = names.first { table.beginsCommand($0) && !variables.findsProgramOrBuiltin($0) }
-    return name.map { "the system shell cannot run etch's `\($0)`; \(Consumer.advice)" }
+    return name.map { "the system shell cannot run etch's `\($0)`; \(Consumer.advice(for: $0))" }
   }
 }

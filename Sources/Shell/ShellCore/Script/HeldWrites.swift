@@ -11,6 +11,8 @@ package struct HeldWrites {
 
   let session: Session
 
+  package init(session: Session) { self.session = session }
+
   private var settings: Settings { session.settings }
   private var console: Console { session.console }
   private var script: ScriptState { session.script }
@@ -91,7 +93,7 @@ package struct HeldWrites {
   /// Shows (`--dry-run`) or commits (`--atomic`) the writes that were held back, and returns the final exit status.
   ///
   /// - Parameter status: the script's exit status so far.
-  func settle(after status: Int32, _ show: ShowDifferences) async -> Int32 {
+  package func settle(after status: Int32, _ show: ShowDifferences) async -> Int32 {
     guard let overlay = session.overlay else { return status }
     let isFailed = status != ExitStatus.success
     if isFailed, settings.writes.isAtomic || script.haltReason != nil {

@@ -6,13 +6,12 @@ import Synchronization
 
 /// The state that all files of a script share. Signal handlers and background jobs also use it to halt the script.
 package final class ScriptState: Sendable {
-  struct State {
+  package struct State {
     /// The data that is piped to the program; nil if standard input is a terminal, or the script itself.
-    var piped: OneShotInput?
-    var reviewer: (any ScriptReviewer)?
+    package var piped: OneShotInput?
     var exported: [String: Word] = [:]
     /// The file and line that are currently running.
-    var place: (name: String, line: Int)?
+    package var place: (name: String, line: Int)?
     var lastFailure: ShellError?
     fileprivate var shownWarnings: Set<String> = []
     /// Under `--warnings-as-errors`, a warning that came too late to stop its action. It fails the next check.
@@ -26,9 +25,9 @@ package final class ScriptState: Sendable {
     /// True until a write has compared the cluster in use with ``readOnlyClusters``.
     var mayBypassReadOnlyContext = false
     /// True if the script seeds the embedded node with data, for other clients to use afterwards.
-    var isSeed = false
+    package var isSeed = false
     /// True while the script of `--stay` runs, which must not wait in a pager.
-    var isBeforePrompt = false
+    package var isBeforePrompt = false
     /// The leases for which the session has run `lease revoke`.
     var revokedLeases: Set<Int64> = []
     var secretMarks = SecretMarks()
@@ -39,9 +38,9 @@ package final class ScriptState: Sendable {
 
   private let state = Mutex(State())
   private let written = Atomic(false)
-  let canceller = TaskCanceller<Int32, Never>()
+  package let canceller = TaskCanceller<Int32, Never>()
 
-  subscript<Value: Sendable>(path: WritableKeyPath<State, Value> & Sendable) -> Value {
+  package subscript<Value: Sendable>(path: WritableKeyPath<State, Value> & Sendable) -> Value {
     get { state.withLock { $0[keyPath: path] } }
     set { state.withLock { $0[keyPath: path] = newValue } }
   }
@@ -49,7 +48,7 @@ package final class ScriptState: Sendable {
   /// True once a command has changed keys, users or roles.
   var hasWritten: Bool { written.load(ordering: .relaxed) }
 
-  func reach(line: Int, of name: String) { state.withLock { $0.place = (name, line) } }
+  package func reach(line: Int, of name: String) { state.withLock { $0.place = (name, line) } }
 
   /// Sets ``hasWritten``, and returns true for the first write.
   func recordWrite() -> Bool { !written.exchange(true, ordering: .relaxed) }
@@ -57,11 +56,6 @@ package final class ScriptState: Sendable {
   package func willRevoke(_ lease: Int64) { state.withLock { _ = $0.revokedLeases.insert(lease) } }
 
   func changeSecretMarks(_ change: (inout SecretMarks) -> Void) { state.withLock { change(&$0.secretMarks) } }
-
-  package var reviewer: (any ScriptReviewer)? {
-    get { self[\.reviewer] }
-    set { self[\.reviewer] = newValue }
-  }
 
   /// The variables from `export ETCDCTL_…` lines, which name the cluster for the etcdctl lines that follow.
   package var exported: [String: Word] {

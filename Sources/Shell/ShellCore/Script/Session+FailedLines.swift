@@ -4,7 +4,7 @@ import ShellLanguage
 // With `--keep-going`, the lines after a failed `use`, `cd` or `let` must not run as if that line had worked.
 extension Session {
   /// Withdraws the cluster, directory or variable that a failed line was to replace.
-  func recordFailure(of line: Line) {
+  package func recordFailure(of line: Line) {
     guard settings.keepsGoing else { return }
     if let name = line.assignedName { changeVariables { $0.remove(name) } }
     let innermost = (try? line.command.get())?.layers.last?.command

@@ -1,4 +1,5 @@
 import Platform
+import ShellInput
 import ShellLanguage
 import SystemShell
 
@@ -8,6 +9,8 @@ package struct SkippedSteps: Sendable {
   /// True if a skipped step was an external program, which may write any file.
   package private(set) var hasPrograms = false
   private var paths: Set<String> = []
+
+  package var fileCount: Int { paths.count }
 
   /// Records a skipped command, including its pipe or redirection.
   package mutating func add(_ parsed: CommandTable.Parsed, _ variables: Variables) {

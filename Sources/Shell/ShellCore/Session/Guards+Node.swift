@@ -1,11 +1,12 @@
 import Keyspace
+import ShellInput
 import ShellLanguage
 
 // A missing flag or a mistyped path starts an empty embedded node. These checks keep the user from mistaking that node
 // for the real cluster.
 extension Guards {
   /// Warns or throws if the node may be the wrong one. A warning that throws stays pending.
-  func checkIsIntendedNode(for parsed: CommandTable.Parsed) throws(ShellError) {
+  package func checkIsIntendedNode(for parsed: CommandTable.Parsed) throws(ShellError) {
     switch session.script.nodeDoubt {
     case nil: break
     case .refusal(let error), .failedSwitch(let error):

@@ -11,7 +11,7 @@ package struct Guards {
 
   package init(of session: Session) { self.init(session, session.settings, session.viewpoint) }
 
-  init(_ session: Session, _ settings: Settings, _ viewpoint: Viewpoint) {
+  package init(_ session: Session, _ settings: Settings, _ viewpoint: Viewpoint) {
     self.session = session
     self.settings = settings
     self.viewpoint = viewpoint
@@ -266,7 +266,7 @@ extension Word {
   }
 
   /// True for `envs/$name` and `$root/config` if the variable is empty, but not for `config$suffix`.
-  var hasEmptyVariableAsSegment: Bool {
+  package var hasEmptyVariableAsSegment: Bool {
     let slash = DirectoryPath.separator
     return !bytes.isEmpty
       && valueParts.contains { part in

@@ -134,7 +134,7 @@ package final class Jobs: Sendable {
   }
 
   /// Waits until every watch has printed all earlier writes.
-  func catchUp(with etcd: any Etcd) async throws(ShellError) {
+  package func catchUp(with etcd: any Etcd) async throws(ShellError) {
     let watches = all.filter { if case .watch = $0.role { true } else { false } }
     if watches.isEmpty { return }
     do {
@@ -153,7 +153,7 @@ package final class Jobs: Sendable {
     }
   }
 
-  func waitForPrograms() async {
+  package func waitForPrograms() async {
     for job in all { if case .program = job.role { await waitForEnd(of: job) } }
   }
 
@@ -174,7 +174,7 @@ package final class Jobs: Sendable {
   // MARK: The locks of a script
 
   /// Asks the server whether the script still holds its locks.
-  func checkLocks(on etcd: any Etcd) async throws {
+  package func checkLocks(on etcd: any Etcd) async throws {
     do {
       try await fence(etcd)?.check()
     } catch {
@@ -184,7 +184,7 @@ package final class Jobs: Sendable {
   }
 
   /// Wraps `etcd` so that writes succeed only while the script holds its locks. Nil if the script has no locks.
-  func fence(_ etcd: any Etcd) -> FencedEtcd? {
+  package func fence(_ etcd: any Etcd) -> FencedEtcd? {
     let holders = holders
     if holders.isEmpty { return nil }
     return FencedEtcd(etcd, fences: holders.compactMap(\.fence)) { [script] lost in
@@ -193,7 +193,7 @@ package final class Jobs: Sendable {
   }
 
   /// Throws if the script was halted, or if a job has failed since the last call.
-  func check() throws(ShellError) {
+  package func check() throws(ShellError) {
     if let failure = script?.haltReason ?? takeFailure() { throw failure }
     try backgroundPrograms.check()
   }

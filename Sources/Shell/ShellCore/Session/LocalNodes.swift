@@ -1,5 +1,6 @@
 import EtcdAPI
 import ShellFlags
+import ShellInput
 import ShellLanguage
 
 /// Starts embedded nodes, and works with the files of stopped nodes. The executable injects these closures, because the

@@ -133,7 +133,7 @@ extension Session {
   }
 
   /// Warns if a command, alone or in a batch, may be about to use the wrong cluster.
-  func checkCluster(before parsed: CommandTable.Parsed, mayWrite: Bool, _ settings: Settings) async throws {
+  package func checkCluster(before parsed: CommandTable.Parsed, mayWrite: Bool, _ settings: Settings) async throws {
     guard parsed.usesNode else { return }
     if mayWrite, !settings.writes.isDryRun, script.mayBypassReadOnlyContext { try await warnOfBypass() }
     // Health commands are exempt, because users need them to find the wrong endpoint.

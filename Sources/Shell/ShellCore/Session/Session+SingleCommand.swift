@@ -19,7 +19,7 @@ extension Session {
   }
 
   /// Prints an error that belongs to no line of a script, and returns its exit status.
-  func report(_ error: any Error) -> Int32 {
+  package func report(_ error: any Error) -> Int32 {
     let error = ShellError(any: error)
     console.writeErrorLine("Error: \(describe(error))")
     return error.status

@@ -167,14 +167,14 @@ package final class Session: Sendable {
   package var connection: Connection { state.withLock { $0.connection } }
 
   /// The session state that a command starts with, read under a single lock.
-  struct Position {
-    var etcd: any Etcd
+  package struct Position {
+    package var etcd: any Etcd
     let commandTimeout: Duration?
-    let settings: Settings
-    var viewpoint: Viewpoint
+    package let settings: Settings
+    package var viewpoint: Viewpoint
   }
 
-  var position: Position {
+  package var position: Position {
     state.withLock {
       Position(
         etcd: $0.node.etcd, commandTimeout: $0.node.commandTimeout, settings: $0.settings, viewpoint: $0.viewpoint)
@@ -184,7 +184,7 @@ package final class Session: Sendable {
   // Every line reads these settings, so they have accessors that avoid copying the whole struct.
   package var format: OutputFormat { state.withLock { $0.settings.format } }
   package var isHex: Bool { state.withLock { $0.settings.isHex } }
-  var showsFrames: Bool { state.withLock { $0.settings.showsFrames } }
+  package var showsFrames: Bool { state.withLock { $0.settings.showsFrames } }
   var aliases: [String: [Word]] { state.withLock { $0.settings.aliases } }
   var hasAliases: Bool { state.withLock { !$0.settings.aliases.isEmpty } }
 
@@ -335,7 +335,7 @@ package final class Session: Sendable {
   }
 
   /// Wraps the client in the ``overlay`` if the session has `--dry-run` or `--atomic`.
-  func holdWritesBack() {
+  package func holdWritesBack() {
     state.withLock { state in
       guard state.settings.writes.isHeldBack else { return }
       state.node.etcd = OverlayEtcd(

@@ -63,7 +63,7 @@ extension Session {
   }
 
   /// Adds a command's writes to the journal, labelled with the typed line that they belong to.
-  func record(_ write: consuming RecordedWrite) {
+  package func record(_ write: consuming RecordedWrite) {
     var write = write
     let journal = withWriteLog { log in
       if let line = log.line {

@@ -35,7 +35,7 @@ package final class Command: Sendable {
   /// etcdctl's message for a wrong number of words, if it has one.
   package let arityMessage: String?
   /// Returns the request of a line that does nothing but put or delete one key, for `--batch`; nil for other lines.
-  let plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)?
+  package let plainWrite: (@Sendable (Invocation) async throws -> RequestOp?)?
   /// Tells whether a line gives items to `each`. The command must then report them with `willList`.
   let listsItems: (@Sendable (FlagValues) -> Bool)?
   /// The type into which the command parses its arguments, so that `--check` can validate them; nil if it has none.

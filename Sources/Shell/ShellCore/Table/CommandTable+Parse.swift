@@ -195,7 +195,7 @@ extension CommandTable.Parsed {
     return continuationCount >= words.count - command.maximumWords
   }
 
-  func tooManyArguments() -> ShellError {
+  package func tooManyArguments() -> ShellError {
     let extra = words[command.maximumWords]
     // The words after a value are probably a part of it, and may be a password.
     let followsValue = command.parameters.last?.kind == .value && commandSeparator == nil

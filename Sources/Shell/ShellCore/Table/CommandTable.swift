@@ -11,7 +11,7 @@ package final class CommandTable: Sendable {
   private let byName: [String: Command]
   private let families: [String: [Command]]
   /// The commands that have no subcommands, by the bytes of their names. Most lines need only this lookup.
-  let singleWordCommands: [[UInt8]: Command]
+  package let singleWordCommands: [[UInt8]: Command]
   private let etcdctlTable = Mutex<CommandTable?>(nil)
 
   package convenience init(_ commands: [Command]) { self.init(commands, for: .etch) }
@@ -39,7 +39,7 @@ package final class CommandTable: Sendable {
   }
 
   /// The same commands as etcdctl names and abbreviates them. The table is built when it is first needed.
-  var forEtcdctl: CommandTable {
+  package var forEtcdctl: CommandTable {
     etcdctlTable.withLock { table in
       if table == nil { table = CommandTable(commands, for: .etcdctl) }
       return table!

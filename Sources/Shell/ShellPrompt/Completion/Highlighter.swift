@@ -1,5 +1,6 @@
 import KeyCommands
 import LineEditing
+import Scripting
 import ShellCore
 import ShellLanguage
 import ShellOutput

@@ -1,4 +1,5 @@
 import EtcdClient
+import Scripting
 import ShellCore
 import ShellFlags
 import ShellLanguage

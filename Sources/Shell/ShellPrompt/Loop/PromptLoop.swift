@@ -1,5 +1,6 @@
 import Essentials
 import LineEditing
+import Scripting
 import ShellCore
 import ShellInput
 import ShellLanguage
@@ -88,7 +89,7 @@ struct PromptLoop {
     do {
       let file = try EditedFile(Data(text.utf8), of: Data("line".utf8))
       defer { file.remove() }
-      let status = try await session.run(SystemLine(EditedFile.editor(session.variables)), [file.path])
+      let status = try await session.run(SystemLine(session.variables.editor), [file.path])
       return LineStart(String(decoding: try file.read(), as: UTF8.self), isEntered: status == 0)
     } catch {
       report(error)

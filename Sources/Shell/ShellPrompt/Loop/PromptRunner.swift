@@ -1,5 +1,6 @@
 import LineEditing
 import Platform
+import Scripting
 import ShellCore
 import ShellInput
 import ShellLanguage

@@ -1,3 +1,4 @@
+import Scripting
 import ShellCore
 import ShellLanguage
 import ShellSyntax

@@ -133,7 +133,7 @@ extension TextRule {
       var advice = "write etch's command on its own line"
       if command.separator == "||" { advice = "etch has no `||`; for a conditional write, use `txn if`" }
       if isPiped || line.outline.tokens.contains(where: { ["xargs", "while", "for"].contains($0.bareWord) }) {
-        advice = Consumer.advice
+        advice = Consumer.advice(for: name)
       }
       let prefix = SystemLine.stateBuiltins.contains(name) ? "command" : "env"  // `env` can't run a builtin.
       return .badArguments(
@@ -147,8 +147,10 @@ extension TextRule {
 
 extension Consumer {
   /// The remedy for an etch command that the system shell would run.
-  package static let advice =
-    "etch runs a command after a pipe only as ` | each NAME COMMAND`, or as a final ` | put KEY` without a value"
+  package static func advice(for name: String) -> String {
+    let loop = "to run `\(name)` for each item, end the line with ` | each NAME \(name) …`"
+    return name == "put" || name == "set" ? "to store the output, end the line with ` | put KEY`; \(loop)" : loop
+  }
 }
 
 extension ShellError {

@@ -38,7 +38,6 @@ struct CarryOverTests {
   private func run(_ lines: String, in mode: Session.Mode) async throws -> (outcome: Stage.Outcome, keys: [String]) {
     let node = try EtcdNode.boot()
     let stage = try Stage(on: node, mode: mode)
-    stage.session.script.reviewer = FileReviewer()
     try await stage.session.run(
       lines: """
         put /app/port 80
@@ -47,7 +46,7 @@ struct CarryOverTests {
         let empty = echo
         let word = echo del
         """)
-    let outcome = await stage.run(lines)
+    let outcome = await stage.run(lines, checksFirst: true)
     await stage.session.jobs.stopAll()
     let kvs = try await node.range(RangeRequest(.all)).kvs
     await stage.session.end()

@@ -37,11 +37,10 @@ struct ScriptMistakeTests {
     let node = try EtcdNode.boot()
     _ = try await node.txn(TxnRequest(Self.keys.map { .put($0, $1) }))
     let stage = try Stage(on: node, mode: mode)
-    stage.session.script.reviewer = FileReviewer()
     stage.session.changeVariables {
       for (name, value) in Self.variables { $0.setParameter(Array(value.utf8), as: name) }
     }
-    let outcome = await stage.run(lines)
+    let outcome = await stage.run(lines, checksFirst: true)
     await stage.session.jobs.stopAll()
     let kvs = try await node.range(RangeRequest(.all)).kvs
     await stage.session.end()

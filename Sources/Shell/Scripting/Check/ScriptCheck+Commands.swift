@@ -1,0 +1,121 @@
+import ShellCore
+import ShellInput
+import ShellLanguage
+import ShellSyntax
+import ShellTerminal
+
+// Checks the commands of one line.
+extension ScriptCheck {
+  /// What surrounds a command.
+  struct Place {
+    let reader: ScriptReader
+    /// True for a line such as `etcdctl put a b`, whose keys `cd` doesn't affect.
+    let isPasted: Bool
+    /// True if `let`, `put` or `each` takes the output.
+    var isCaptured = false
+    /// True if the script may go on although the command fails or never runs, as after `assert --fails` or `repeat 0`.
+    var mayFail = false
+  }
+
+  /// Throws the line's first mistake, unless a placeholder may be its cause.
+  func check(_ line: Line, at place: Place) async throws {
+    let placeholders = Placeholders(in: line, session.variables)
+    if isAutomatic, let mistake = line.mistake { throw mistake }
+    do {
+      // `--check` examines even a refused command, so that it consumes its input lines and they aren't taken for commands.
+      try await check(try line.command.get(), of: line, hasPlaceholders: !placeholders.isEmpty, at: place)
+    } catch let error as ShellError where line.mistake == nil && placeholders.mayCause(error) {
+      forecast.isLost = true
+    } catch {
+      throw line.mistake ?? error
+    }
+    if let mistake = line.mistake { throw mistake }
+  }
+
+  private func check(_ parsed: CommandTable.Parsed, of line: Line, hasPlaceholders: Bool, at place: Place) async throws {
+    defer { record(parsed, hasPlaceholders: hasPlaceholders, isPasted: place.isPasted) }
+    try Guards(of: session).checkForm(of: parsed, isCaptured: place.isCaptured)
+    guard parsed.command.syntax != .quotation, var inner = parsed.inner else {
+      return try await checkInnermost(parsed, of: line, hasPlaceholders: hasPlaceholders, at: place)
+    }
+    if parsed.storesPipeline { try checkArguments(of: parsed, hasPlaceholders: hasPlaceholders, at: place) }
+    var innerPlace = place
+    let syntax = parsed.command.syntax
+    if syntax == .assignment || syntax == .loop || parsed.storesPipeline { innerPlace.isCaptured = true }
+    if syntax == .comparisons || (syntax == .wrapper && parsed.command.name != "time") { innerPlace.mayFail = true }
+    inner.context = parsed.context
+    // Take back the file that a wrapper reads for its command.
+    if let input = parsed.redirection?.input { inner.redirection = Redirection(input: input) }
+    try await check(inner, of: line, hasPlaceholders: hasPlaceholders, at: innerPlace)
+
+    guard let loop = parsed.loop else { return }
+    let earlier = session.variables
+    session.changeVariables { $0.bind(loop.name, to: .placeholder) }
+    forecast.loopDepth += 1
+    defer {
+      session.changeVariables { $0.restore(loop.name, from: earlier) }
+      forecast.loopDepth -= 1
+    }
+    try await check(session.line(of: loop), at: place)
+  }
+
+  private func checkInnermost(_ parsed: CommandTable.Parsed, of line: Line, hasPlaceholders: Bool, at place: Place)
+    async throws
+  {
+    // A file can't be checked if an earlier line may create it, its name may have a placeholder, or it may be a pipe.
+    let isFileUnknown = parsed.filesToRead.contains {
+      hasPlaceholders || mayHaveWritten($0.text) || $0.text.hasPrefix("/dev/")
+    }
+    if parsed.effects.contains([.runsLines, .readsFiles]) {
+      let isNameKnown = !hasPlaceholders || !Placeholders(in: line, session.variables).contains(parsed.words[0])
+      return try await follow(sourcing: parsed.words[0], isNameKnown: isNameKnown, at: place)
+    }
+    if !isAutomatic, !isFileUnknown, canRehearse(parsed) {
+      return try await rehearse(parsed, isCaptured: place.isCaptured, hasData: !line.statement.hasGluedComment)
+    }
+    try checkArguments(of: parsed, hasPlaceholders: hasPlaceholders, at: place)
+    if isAutomatic { return try await predict(parsed, hasPlaceholders: hasPlaceholders, at: place) }
+    guard parsed.effects.contains(.readsInput), parsed.redirection?.input == nil,
+      let data = try? await session.input.data(), data.scriptName != nil
+    else { return }
+    while try await data.nextLine(prompt: "") != nil {}  // The rest of the script is the command's data.
+  }
+
+  private func checkArguments(of parsed: CommandTable.Parsed, hasPlaceholders: Bool, at place: Place) throws {
+    let invocation = invocation(of: parsed)
+    if isAutomatic {
+      if place.mayFail { return }
+      // The options of these commands judge only what was typed. Others may depend on a value or on the directory.
+      if [.comparisons, .requests].contains(parsed.command.syntax) { return try invocation.checkOptions() }
+      if hasPlaceholders { return }
+    } else {
+      try invocation.checkFormat()
+    }
+    let isAtTopLevel = !isAutomatic || forecast.isAtTopLevel
+    if isAtTopLevel || place.isPasted { try invocation.checkOptions() }
+    if isAtTopLevel, parsed.effects.writes { try Guards(of: session).checkKeys(of: parsed, mayWrite: true) }
+  }
+
+  func invocation(of parsed: CommandTable.Parsed) -> Invocation {
+    Invocation(parsed, session: session, viewpoint: Viewpoint(), console: session.console, etcd: etcd)
+  }
+
+  // MARK: Sourced files
+
+  private func follow(sourcing file: Word, isNameKnown: Bool, at place: Place) async throws {
+    let mayChange = mayHaveWritten(file.text) || mayHaveWritten(session.path(sourcing: file))
+    // `--check` reads even a file that may change. The automatic check can't know what such a file defines.
+    guard isNameKnown, !isAutomatic || !(mayChange || place.mayFail || session.isSpecialFile(sourcing: file)) else {
+      return forecast.isLost = true
+    }
+    let reader: ScriptReader
+    do {
+      reader = try session.reader(sourcing: file)
+    } catch {
+      guard mayChange || (isAutomatic && forecast.mayHaveNewFiles) else { throw error }
+      return forecast.isLost = true
+    }
+    await reader.lookForClientLines(session.table)
+    await walk(reader)
+  }
+}

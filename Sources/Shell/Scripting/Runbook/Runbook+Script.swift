@@ -1,0 +1,171 @@
+import ShellCore
+import ShellLanguage
+import ShellSyntax
+import SystemShell
+import Vocabulary
+
+// A script may mix etch's own lines with lines that were written for a system shell, such as `etcdctl put /a 1`.
+extension Runbook {
+  /// etch's commands that Bash has too, as a builtin or a standard program, but with another meaning.
+  private static let conflictingCommands: Set = [
+    "alias", "at", "cd", "cp", "diff", "du", "export", "find", "grep", "jobs", "kill", "ls", "mkdir", "mv", "pwd", "rm",
+    "rmdir", "set", "source", "tree", "unalias", "watch",
+  ]
+  /// Those among them that would change keys, or decide where later lines do.
+  private static let changingCommands: Set = ["cd", "cp", "mv", "rm", "set"]
+  /// Those that a Unix shell has for changing local files.
+  private static let fileCommands: Set = ["cp", "mkdir", "mv", "rm", "rmdir"]
+  /// The commands that mean the same in etch and in Bash.
+  private static let sharedCommands: Set = ["echo", "exit", "sleep"]
+
+  /// Classifies a script's statement, and parses the command that it stands for.
+  package func read(_ statement: Statement) -> (line: Line, kind: LineKind) {
+    let kind = LineKind(statement, session.table, session.settings, exported: session.script.exported)
+    if let pasted = kind.pasted { return (session.line(pasted.statement).pasted(asEtcdctl: pasted.isForEtcdctl), kind) }
+    return (session.line(statement), kind)
+  }
+
+  /// True for a line without a command that follows a line which needs a password, or that is a lone word in a file.
+  package func mayBePassword(_ line: Line, of kind: LineKind) -> Bool {
+    guard case .own = kind, case .failure = line.command, let first = line.statement.words.first,
+      !session.parser.beginsCommand(first.text)
+    else { return false }
+    guard line.statement.words.count == 1 else {
+      return mayPrecedePassword && !first.looksLikeFlag  // Flags may precede a command.
+    }
+    return mayPrecedePassword || (script?.name != "-c" && !session.table.resemblesCommand(first))
+  }
+
+  /// Like ``check(_:of:)``, but also points out etch's own lines if they may have been meant for Bash.
+  ///
+  /// - Returns: false for an `export` line, which the check has already applied, so that nothing is left to run.
+  package mutating func admit(_ line: Line, of kind: LineKind) async throws -> Bool {
+    defer { recordBlock(openedBy: line) }
+    if mayBePassword(line, of: kind) {
+      throw ShellError(
+        "this line is not a command; it is not shown, because it may be a password",
+        remedy: mayPrecedePassword
+          ? "give the password on the command's line; `user` reads it from the next line with --interactive=false"
+          : "use `help` to list the commands",
+        at: line.statement.words.first)
+    }
+    mayPrecedePassword = line.mayPrecedePassword
+    try await check(line, of: kind)
+    switch kind {
+    case .own, .compound:
+      if case .own = kind, let error = errorWithSystemMeaning(of: line) { throw error }
+      if let refusal = refusal(ofBashCommandIn: line) {
+        if isShellScript { throw refusal }
+        pendingRefusal = pendingRefusal ?? refusal
+      } else if pendingNote == nil {
+        pendingNote = bashDifferenceWarning(for: line)
+      }
+    case .client(let pasted):
+      hasClientLines = true
+      // A pipe can't be read ahead, so only this line shows that the earlier one was meant for Bash.
+      if let refusal = pendingRefusal.take() { throw refusal }
+      if let tail = PastedTail(of: line.statement), let message = caveat(about: tail, of: pasted, line) {
+        try session.notePossibleMistake(Warning(message, remedy: generalRemedy, at: tail.sign, repetition: .once))
+      }
+    case .export(let words):
+      if let unsupported = words.first(where: { !$0.isClientVariable }) {
+        try session.notePossibleMistake(Warning("`export` sets only ETCDCTL_ variables in etch", at: unsupported))
+      }
+      return false
+    }
+    if hasClientLines, let note = pendingNote.take() {
+      try note.asPossibleMistake.enforce(session.settings)
+      if !hasShownNote { session.note(note) }
+      hasShownNote = true
+    }
+    return true
+  }
+
+  private var isShellScript: Bool { hasClientLines || script?.looksLikeShellScript == true }
+
+  /// The error for a line such as `rm -r work` in a shell script, where it was probably meant for local files.
+  private func refusal(ofBashCommandIn line: Line) -> ShellError? {
+    guard case .success = line.command, let first = line.statement.words.first(where: { $0.text != "time" }),
+      Self.changingCommands.contains(first.text)
+    else { return nil }
+    let name = first.text
+    // A line that begins with `etch` ignores the current directory, so `etch cd` would be no repair.
+    let remedy =
+      switch name {
+      case "cd": "remove the line, and write the full name of each key and file"
+      case "set": "for a key, write `etch set` and its full name; otherwise, remove the line"
+      default: "for keys, put `etch` before the line and write their full names; for files, put ! before it"
+      }
+    return .badArguments(
+      "in a script with lines for Bash, `\(name)` may be Bash's command or etch's", remedy: remedy, at: first)
+  }
+
+  /// Describes how an accepted pipe or redirection behaves differently than in Bash; nil if it doesn't.
+  private func caveat(about tail: PastedTail, of pasted: PastedCommand, _ line: Line) -> String? {
+    if tail.changesShell {
+      return "a separate shell runs the rest of this line, so it has no effect on the following lines"
+    }
+    guard !pasted.isForEtcdctl, let parsed = try? line.command.get(), parsed.command.name == "get", parsed.flags.isEmpty
+    else { return nil }
+    return "in a script, `etch get` passes on only the value, without the key"
+  }
+
+  /// Sets ``mayBeInBlock`` if a refused line, such as `if …; then` or `… || exit`, makes later lines conditional.
+  mutating func recordBlock(openedBy line: Line) {
+    guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return }
+    let opensBlock = ["then", "do", "in"].contains(last.text) || [.and, .or].contains(Separator(last)?.kind)
+      || last.bytes.last == UInt8(ascii: "{")
+    if opensBlock || line.statement.words.contains(where: { $0.isKeyword("exit") }) { mayBeInBlock = true }
+  }
+
+  /// The error of a line such as `rm -rf work`, whose own remedy would lead to keys although it may be about local files.
+  private func errorWithSystemMeaning(of line: Line) -> ShellError? {
+    let words = line.statement.words
+    let name = words[0].text
+    guard var error = line.usageError, line.mistake == nil, !line.failsForAnyValues(with: error) else { return nil }
+    if name == "set", words.dropFirst().first?.looksLikeFlag == true {  // As in `set -euo pipefail`.
+      return CommandSpelling.first(matching: words)?.remedy.map(error.advising)
+    }
+    // After a `!`, the system shell would also run any etch command that follows a separator.
+    let mayMeanFiles = Self.fileCommands.contains(name) || (isShellScript && Self.conflictingCommands.contains(name))
+    guard mayMeanFiles || !session.table.beginsCommand(name), words.count > 1,
+      !SystemLine.stateBuiltins.contains(name), session.variables.findsProgram(name),
+      Separator(among: words) == nil, line.call.hasOnlyArguments
+    else { return nil }
+    let ownWay = error.remedy.map { "; otherwise, \($0)" } ?? ""
+    error.remedy = "to run the system's `\(name)`, put ! before it\(ownWay)"
+    return error
+  }
+
+  /// The warning for a valid etch line that would do something else in Bash; nil for any other line.
+  private func bashDifferenceWarning(for line: Line) -> Warning? {
+    guard let first = line.statement.words.first(where: { $0.text != "time" }) else { return nil }
+    let name = first.text
+    guard Self.sharedCommands.contains(name) || Self.conflictingCommands.contains(name) || name == "!",
+      let parsed = try? line.command.get()
+    else { return nil }
+    if Self.sharedCommands.contains(name) {
+      let hasEchoOption = ["-n", "-e", "-E", "-ne", "-en"].contains(parsed.words.first?.text)
+      if !hasEchoOption, line.mistake == nil, (try? agreement.check(line)) != nil { return nil }
+    } else if parsed.command.runsSystemLine {
+      // Only `! COMMAND` with a space needs the note, because in Bash that negates the exit status.
+      guard parsed.words.first?.text.hasPrefix(" ") == true else { return nil }
+    }
+    return Warning(
+      "this is etch's own `\(name)`, which does not do what the line would do in Bash",
+      cause: "lines without `etcdctl` or `etch` are etch's commands, so `ls` and `grep` act on keys",
+      remedy: "for a system program, put ! before it; for keys, remove `etcdctl` and `etch` from the other lines",
+      at: first,
+      repetition: .once)
+  }
+}
+
+extension Line {
+  /// The error that a script gets for the line's words. Only the prompt accepts several names, as in `rm a b`.
+  fileprivate var usageError: ShellError? {
+    switch command {
+    case .failure(let error): error
+    case .success(let parsed): parsed.words.count > parsed.command.maximumWords ? parsed.tooManyArguments() : nil
+    }
+  }
+}

@@ -1,0 +1,3 @@
+import Platform
+
+package func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
