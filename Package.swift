@@ -154,7 +154,10 @@ let package = Package(
       .target(name: "Vocabulary", dependencies: ["ShellLanguage"]),
       .target(
         name: "StoredValues",
-        dependencies: ["Platform", "Essentials", "GoText", "ProtobufWire", "Documents", "JSONSyntax", "EtcdAPI", "Keyspace", "ShellLanguage"],
+        dependencies: [
+          "Platform", "Essentials", "GoText", "ProtobufWire", "Documents", "JSONSyntax", "EtcdAPI", "Keyspace",
+          "ShellLanguage",
+        ],
         exclude: ["Kubernetes/Generated/list-kubernetes-fields"]),
       .target(
         name: "ShellOutput",
@@ -172,7 +175,10 @@ let package = Package(
         ]),
       .target(
         name: "ShellInput",
-        dependencies: ["Platform", "Documents", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal", "ShellSyntax", "Essentials", "EtcdAPI", "Keyspace", "ShellFlags", "StoredValues"]),
+        dependencies: [
+          "Platform", "Documents", "DiskIO", "BoltFile", "ShellLanguage", "ShellTerminal", "ShellSyntax", "Essentials",
+          "EtcdAPI", "Keyspace", "ShellFlags", "StoredValues",
+        ]),
       .target(
         name: "Connections",
         dependencies: [
@@ -187,13 +193,25 @@ let package = Package(
         ]),
       .target(
         name: "ShellCore",
-        dependencies: ["Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing", "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "StoredValues", "ShellInput", "ShellFlags", "Connections", "Vocabulary", "ShellSyntax", "SystemShell"]),
+        dependencies: [
+          "Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing", "Diagnosis",
+          "ShellLanguage", "ShellOutput", "ShellTerminal", "StoredValues", "ShellInput", "ShellFlags", "Connections",
+          "Vocabulary", "ShellSyntax", "SystemShell",
+        ]),
       .target(
         name: "KeyCommands",
-        dependencies: ["Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal", "Platform", "JSONSyntax", "ShellCore", "Documents", "StoredValues", "ShellInput", "ShellFlags", "KeyFileFormats", "RegularExpressions", "ShellSyntax"]),
+        dependencies: [
+          "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal",
+          "Platform", "JSONSyntax", "ShellCore", "Documents", "StoredValues", "ShellInput", "ShellFlags",
+          "KeyFileFormats", "RegularExpressions", "ShellSyntax",
+        ]),
       .target(
         name: "ClusterCommands",
-        dependencies: ["Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "AccessControl", "Keyspace", "EtcdClient", "Diagnosis", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "ShellInput", "ShellFlags", "Connections", "StoredValues", crypto]),
+        dependencies: [
+          "Platform", "Essentials", "GoText", "DiskIO", "BoltFile", "EtcdAPI", "AccessControl", "Keyspace",
+          "EtcdClient", "Diagnosis", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore",
+          "ShellInput", "ShellFlags", "Connections", "StoredValues", crypto,
+        ]),
       .target(
         name: "Browse",
         dependencies: [
@@ -206,18 +224,36 @@ let package = Package(
           "Platform", "Roff", "EtcdAPI", "ManualPages", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellFlags",
           "ShellCore", "Vocabulary",
         ]),
-      .target(name: "Scripting", dependencies: ["ShellCore", "Connections", "Essentials", "EtcdAPI", "Keyspace", "LineEditing", "Platform", "ShellFlags", "ShellInput", "ShellLanguage", "ShellOutput", "ShellSyntax", "ShellTerminal", "SystemShell", "Vocabulary", protobuf]),
+      .target(
+        name: "Scripting",
+        dependencies: [
+          "ShellCore", "Connections", "Essentials", "EtcdAPI", "Keyspace", "LineEditing", "Platform", "ShellFlags",
+          "ShellInput", "ShellLanguage", "ShellOutput", "ShellSyntax", "ShellTerminal", "SystemShell", "Vocabulary",
+          protobuf,
+        ]),
       .target(
         name: "ShellPrompt",
-        dependencies: ["Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "EtcdClient", "Diagnosis", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore", "KeyCommands", "ShellHelp", "Vocabulary", "ShellSyntax", "SystemShell", "Scripting"]),
+        dependencies: [
+          "Platform", "Essentials", "GoText", "EtcdAPI", "Keyspace", "EtcdClient", "Diagnosis", "LineEditing",
+          "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore",
+          "KeyCommands", "ShellHelp", "Vocabulary", "ShellSyntax", "SystemShell", "Scripting",
+        ]),
       .target(
         name: "EtcdShell",
-        dependencies: ["Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse", "EtcdClient", "ShellInput", "ShellFlags", "Connections", "ShellHelp", "ShellPrompt", "ShellSyntax", "SystemShell", "Scripting", "StoredValues"])
+        dependencies: [
+          "Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "LineEditing", "ShellLanguage",
+          "ShellOutput", "ShellTerminal", "ShellCore", "KeyCommands", "ClusterCommands", "Browse", "EtcdClient",
+          "ShellInput", "ShellFlags", "Connections", "ShellHelp", "ShellPrompt", "ShellSyntax", "SystemShell",
+          "Scripting", "StoredValues",
+        ])
     ),
     [
       .executableTarget(
         name: "etch",
-        dependencies: ["Platform", "ShellCore", "ClusterCommands", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices", "EtcdServer", "EtcdAPI", "DiskIO", "ShellFlags", "Recovery", "ShellInput"],
+        dependencies: [
+          "Platform", "ShellCore", "ClusterCommands", "EtcdShell", "ServerProcess", "EmbeddedCluster", "EtcdServices",
+          "EtcdServer", "EtcdAPI", "DiskIO", "ShellFlags", "Recovery", "ShellInput",
+        ],
         // Otherwise 45,000 symbols are listed for other libraries, and every start reads them.
         linkerSettings: [
           .unsafeFlags(["-Xlinker", "--no-export-dynamic"], .when(platforms: [.linux], configuration: .release))
@@ -244,7 +280,12 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellTestSupport",
-        dependencies: ["ProtobufWire", "GoText", "Documents", "EtcdAPI", "EtcdServer", "Recovery", "EmbeddedCluster", "Keyspace", "EtcdClient", "LineEditing", "ShellLanguage", "StoredValues", "ShellOutput", "ShellTerminal", "ShellInput", "Connections", "ShellCore", "KeyCommands", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport", "ShellSyntax", "Scripting", protobuf])
+        dependencies: [
+          "ProtobufWire", "GoText", "Documents", "EtcdAPI", "EtcdServer", "Recovery", "EmbeddedCluster", "Keyspace",
+          "EtcdClient", "LineEditing", "ShellLanguage", "StoredValues", "ShellOutput", "ShellTerminal", "ShellInput",
+          "Connections", "ShellCore", "KeyCommands", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport",
+          "ShellSyntax", "Scripting", protobuf,
+        ])
     ),
     tests(
       "Support",
@@ -322,7 +363,10 @@ let package = Package(
       "Client",
       .testTarget(
         name: "KeyspaceTests",
-        dependencies: ["etch", "EtcdAPI", "EtcdServer", "Keyspace", "ShellLanguage", "ShellFlags", "ShellCore", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "StoredValues", protobuf]),
+        dependencies: [
+          "etch", "EtcdAPI", "EtcdServer", "Keyspace", "ShellLanguage", "ShellFlags", "ShellCore", "ShellPrompt",
+          "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "StoredValues", protobuf,
+        ]),
       .testTarget(
         name: "EtcdClientTests",
         dependencies: [
@@ -339,7 +383,9 @@ let package = Package(
         dependencies: ["Platform", "LineEditing", "LineEditingDemo", "CEditline", "TestSupport"]),
       .testTarget(
         name: "ShellLanguageTests", dependencies: ["ShellLanguage", "Platform", "GoText", "TestSupport", "ShellSyntax"]),
-      .testTarget(name: "ShellSyntaxTests", dependencies: ["TestSupport", "EtcdShell", "ShellCore", "ShellLanguage", "ShellSyntax", "SystemShell"]),
+      .testTarget(
+        name: "ShellSyntaxTests",
+        dependencies: ["TestSupport", "EtcdShell", "ShellCore", "ShellLanguage", "ShellSyntax", "SystemShell"]),
       .testTarget(name: "VocabularyTests", dependencies: ["ShellLanguage", "Vocabulary", "ShellCore", "EtcdShell"]),
       .testTarget(
         name: "StoredValuesTests",
@@ -348,12 +394,19 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellOutputTests",
-        dependencies: ["GoText", "Documents", "EtcdAPI", "ShellLanguage", "StoredValues", "ShellOutput", "TestSupport", "ShellSyntax"]),
+        dependencies: [
+          "GoText", "Documents", "EtcdAPI", "ShellLanguage", "StoredValues", "ShellOutput", "TestSupport",
+          "ShellSyntax",
+        ]),
       .testTarget(
         name: "ShellTerminalTests",
-        dependencies: ["etch", "EtcdServer", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellCore", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "Scripting"]),
+        dependencies: [
+          "etch", "EtcdServer", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellCore", "EtcdShell",
+          "TestSupport", "ShellTestSupport", "ShellSyntax", "Scripting",
+        ]),
       .testTarget(name: "ShellInputTests", dependencies: ["etch", "ShellInput", "TestSupport"]),
-      .testTarget(name: "ShellFlagsTests", dependencies: ["ShellLanguage", "ShellFlags", "ShellCore", "EtcdShell", "ShellSyntax"]),
+      .testTarget(
+        name: "ShellFlagsTests", dependencies: ["ShellLanguage", "ShellFlags", "ShellCore", "EtcdShell", "ShellSyntax"]),
       .testTarget(
         name: "ConnectionsTests",
         dependencies: [
@@ -368,13 +421,25 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellCoreTests",
-        dependencies: ["etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "SystemShell", "Scripting", protobuf], exclude: ["Secrets.tsv", "SecretsInDocuments.tsv"]),
+        dependencies: [
+          "etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "Diagnosis", "ShellLanguage", "ShellOutput",
+          "ShellTerminal", "ShellInput", "ShellFlags", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell",
+          "TestSupport", "ShellTestSupport", "ShellSyntax", "SystemShell", "Scripting", protobuf,
+        ], exclude: ["Secrets.tsv", "SecretsInDocuments.tsv"]),
       .testTarget(
         name: "KeyCommandsTests",
-        dependencies: ["etch", "ProtobufWire", "Documents", "EtcdAPI", "EtcdServer", "Keyspace", "EtcdClient", "ShellLanguage", "StoredValues", "ShellOutput", "ShellInput", "ShellCore", "KeyCommands", "ClusterCommands", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", protobuf]),
+        dependencies: [
+          "etch", "ProtobufWire", "Documents", "EtcdAPI", "EtcdServer", "Keyspace", "EtcdClient", "ShellLanguage",
+          "StoredValues", "ShellOutput", "ShellInput", "ShellCore", "KeyCommands", "ClusterCommands", "EtcdShell",
+          "TestSupport", "ShellTestSupport", "ShellSyntax", protobuf,
+        ]),
       .testTarget(
         name: "ClusterCommandsTests",
-        dependencies: ["etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "EtcdClient", "Diagnosis", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", protobuf]),
+        dependencies: [
+          "etch", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "EtcdClient", "Diagnosis", "ShellLanguage",
+          "ShellOutput", "ShellTerminal", "ShellCore", "ClusterCommands", "ShellPrompt", "EtcdShell", "TestSupport",
+          "ShellTestSupport", "ShellSyntax", protobuf,
+        ]),
       .testTarget(
         name: "BrowseTests",
         dependencies: [
@@ -389,10 +454,17 @@ let package = Package(
         ]),
       .testTarget(
         name: "ShellPromptTests",
-        dependencies: ["etch", "EtcdAPI", "EtcdServer", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellCore", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax"], exclude: ["Highlights.txt", "Hints.txt"]),
+        dependencies: [
+          "etch", "EtcdAPI", "EtcdServer", "Keyspace", "LineEditing", "ShellLanguage", "ShellOutput", "ShellCore",
+          "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax",
+        ], exclude: ["Highlights.txt", "Hints.txt"]),
       .testTarget(
         name: "EtcdShellTests",
-        dependencies: ["etch", "Platform", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "ShellLanguage", "ShellOutput", "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "SystemShell", protobuf],
+        dependencies: [
+          "etch", "Platform", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "ShellLanguage", "ShellOutput",
+          "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore", "ShellHelp", "ShellPrompt",
+          "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "SystemShell", protobuf,
+        ],
         exclude: [
           "BadInput.txt", "ClusterStories.txt", "CommandTable/Formats.txt", "CommandTable/Modes.txt",
           "Launch/IsolationStories.txt", "Launch/LaunchStories.txt", "Released.txt", "Scripts/ChildProgramStories.txt",
@@ -418,7 +490,13 @@ let package = Package(
 // The tests against other programs. Plain `swift test` leaves them out, so that it runs the same tests on every machine.
 let interopTests = Target.testTarget(
   name: "InteropTests",
-  dependencies: ["etch", "Platform", "Documents", "DiskIO", "BoltFile", "EtcdAPI", "GRPCWire", "TransportSecurity", "AccessControl", "EtcdState", "EtcdServer", "PeerTransport", "EtcdServices", "Keyspace", "EtcdClient", "LineEditing", "ShellLanguage", "ShellTerminal", "Connections", "ShellCore", "ShellHelp", "ShellPrompt", "EtcdShell", "TestSupport", "GRPCTestSupport", "ServerTestSupport", "ShellTestSupport", "ShellSyntax", protobuf, nioCore, nioPosix, nioSSL, x509],
+  dependencies: [
+    "etch", "Platform", "Documents", "DiskIO", "BoltFile", "EtcdAPI", "GRPCWire", "TransportSecurity", "AccessControl",
+    "EtcdState", "EtcdServer", "PeerTransport", "EtcdServices", "Keyspace", "EtcdClient", "LineEditing",
+    "ShellLanguage", "ShellTerminal", "Connections", "ShellCore", "ShellHelp", "ShellPrompt", "EtcdShell",
+    "TestSupport", "GRPCTestSupport", "ServerTestSupport", "ShellTestSupport", "ShellSyntax", protobuf, nioCore,
+    nioPosix, nioSSL, x509,
+  ],
   exclude: [
     "Kubernetes/objects.yaml",
     "ServerSessions/README.md", "ServerSessions/etcdctl", "ShellTranscripts/README.md",

@@ -24,7 +24,7 @@ package struct ScriptRunner {
   /// Runs the statements of a prompt without a line editor, which accepts more spellings than a script.
   package var interpreter: (@Sendable (Statement) async throws -> Void)?
   /// Lets a prompt without a line editor continue a line that ends in `&&`, `||` or `|`.
-  package var continuation: Tokenizer.Continuation?
+  package var continuation: LineContinuation?
   private let echoes: Bool
   private let isBatched: Bool
 

@@ -71,7 +71,7 @@ package final class ScriptReader: LineInput {
   }
 
   /// Sets how `!` lines and lines that end in an operator are tokenized. Call this before reading statements.
-  package func use(_ rule: SystemLineRule, continuation: Tokenizer.Continuation? = nil) {
+  package func use(_ rule: SystemLineRule, continuation: LineContinuation? = nil) {
     state.withLock { state in
       state.tokenizer.rule = rule
       state.tokenizer.continuation = continuation

@@ -47,7 +47,7 @@ package indirect enum Call: Sendable {
   package var consumer: Consumer? { if case .pipe(_, let consumer) = innermost { consumer } else { nil } }
 
   /// True if the line has no pipe or redirection.
-  package var hasOnlyArguments: Bool { consumer == nil && innermost.first.redirections.sign == nil }
+  package var hasOnlyArguments: Bool { consumer == nil && innermost.first.redirections.isEmpty }
 
   /// The parts of the line between each `| each` and `| put`.
   package var parts: [Part] {

@@ -17,7 +17,7 @@ package protocol CommandSyntax: AnyObject, Sendable {
   var name: String { get }
   var syntax: ArgumentSyntax { get }
   var runsPrograms: Bool { get }
-  /// True for a command such as `watch`, after which a script's next line would not run.
+  /// True for `watch`, which outlasts its program, so that a script's next line would not run.
   var keepsRunning: Bool { get }
   /// True if a `|` between arguments separates groups of nodes.
   var takesNodeGroups: Bool { get }

@@ -20,7 +20,8 @@ package struct Redirections: Sendable {
     package let words: ArraySlice<Word>
 
     package var line: SystemLine {
-      let source = String(decoding: (text.words + text.rest).withLineFeeds.drop(while: RequestLine.isBlank), as: UTF8.self)
+      let source = String(
+        decoding: (text.words + text.rest).withLineFeeds.drop(while: RequestLine.isBlank), as: UTF8.self)
       return kind == .pipe ? SystemLine(source) : SystemLine(redirection: kind.rawValue, to: source)
     }
   }
@@ -43,8 +44,9 @@ package struct Redirections: Sendable {
     output = Output(sign: sign, kind: kind, text: text, words: rest)
   }
 
-  /// The first operator; nil if there is none.
-  package var sign: Word? { input?.sign ?? output?.sign }
+  package var isEmpty: Bool { input == nil && output == nil }
+
+  package var firstOperator: Word? { input?.sign ?? output?.sign }
 
   package var words: [Word] {
     let inputWords = input.map { [$0.sign] + [$0.file].compactMap(\.self) + $0.surplus } ?? []

@@ -36,6 +36,9 @@ public struct Statement: Sendable, Equatable {
   package var isPlain: Bool { !isBackground && words.indices.allSatisfy { words[$0].isPlain } }
 }
 
+/// Decides whether the next line belongs to a statement that has a ``Statement/trailingOperator``.
+public typealias LineContinuation = @Sendable (Statement) -> Bool
+
 extension Word {
   fileprivate var isPlain: Bool {
     if mayHaveVariables || mayBeShellSyntax { return false }

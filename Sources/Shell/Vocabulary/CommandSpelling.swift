@@ -76,6 +76,11 @@ package struct CommandSpelling: Sendable {
     all.first { !$0.pattern[0][0].hasPrefix("<") && $0.match(words) != nil }
   }
 
+  /// The advice for a command that etch has no equivalent of.
+  package static func advice(for words: [Word]) -> String? {
+    all.first { $0.usage == nil && $0.match(words) != nil }?.remedy
+  }
+
   /// The advice to show with an error. It has placeholders instead of the typed arguments, which may be secret.
   package var remedy: String? {
     if case .advice(let advice) = meaning { return advice }

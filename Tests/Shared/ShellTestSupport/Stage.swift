@@ -111,7 +111,8 @@ final class Stage: Sendable {
 
   /// The words that a system shell would pass; nil if the lines need a script.
   private static func arguments(in lines: String) -> [Word]? {
-    guard !lines.contains("\n"), let statement = try? CommandTable.standard.parser.firstStatement(in: lines), statement.redirections.sign == nil,
+    guard !lines.contains("\n"), let statement = try? CommandTable.standard.parser.firstStatement(in: lines),
+      statement.redirections.isEmpty,
       !statement.isBackground
     else { return nil }
     return statement.words.map { Word($0.bytes, endsBare: false) }

@@ -33,7 +33,7 @@ struct ShellBadInputTests {
         + "check that the input is UTF-8 text; to use a NUL byte in a key or value, write $'\\x00'\n"
     ),
     (
-      "bytes that are no text", [0xC3, 0x28, 0x1B, 0x5B], 1,
+      "bytes that are no text", [0xC3, 0x28, 0x1B, 0x5B, 0x20, 0x61], 1,
       "line:1:1: unknown command \"\\xc3(\\x1b[\"\n  remedy: use `help` to list the commands\n"
     ),
     (
@@ -56,7 +56,7 @@ struct ShellBadInputTests {
       """
     ),
     (
-      "a long command", [UInt8](repeating: 0x78, count: longSize), 1,
+      "a long command", [UInt8](repeating: 0x78, count: longSize) + " a".utf8, 1,
       "line:1:1: unknown command \"\(String(repeating: "x", count: 64))… (\(longSize) bytes)\"\n"
         + "  remedy: use `help` to list the commands\n"
     ),

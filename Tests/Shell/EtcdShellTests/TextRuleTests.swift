@@ -5,6 +5,7 @@ import Testing
 @testable import ShellCore
 @testable import ShellLanguage
 @testable import ShellSyntax
+@testable import ShellTestSupport
 
 @Suite struct TextRuleTests {
   private static let stories = Story.all(in: "TextRules.txt")

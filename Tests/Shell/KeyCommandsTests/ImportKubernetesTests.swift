@@ -74,23 +74,6 @@ struct ImportKubernetesTests {
     }
   }
 
-  @Test("kubectl's forms find a custom resource by any of its names")
-  func customResources() async throws {
-    let names = #"{"plural":"applications","singular":"application","shortNames":["app"]}"#
-    let definition = Self.object("", #","spec":{"group":"a.io","scope":"Namespaced","names":\#(names)}"#)
-    _ = try await etch(
-      ["--data-dir", "data"],
-      ["put /registry/apiextensions.k8s.io/customresourcedefinitions/applications.a.io \(definition)"]
-        + (1...3).map { "put /registry/a.io/applications/team\($0)/found\($0) 1" })
-    let terminal = try PseudoTerminal.run(Program.etch, arguments: ["--data-dir", folder.file("data")])
-    for (line, name) in [
-      ("get applications -n team1", "found1"), ("kubectl get app -n team2", "found2"), ("get application -A", "found3"),
-    ] {
-      terminal.type(line + "\r")
-      try terminal.wait(for: name)
-    }
-  }
-
   @Test("A failure of health itself is not mistaken for a verdict")
   func healthFailure() async throws {
     #expect(try await Program.run(Program.etch, ["--nodes", "1", "health", "--mistyped"]).status == 3)

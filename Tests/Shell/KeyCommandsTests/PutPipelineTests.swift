@@ -131,13 +131,14 @@ struct PutPipelineTests {
     #expect(output.status == status && output.text == expected + "\n", "\(output)")
   }
 
-  @Test("A program named put gets only the pipe of a line for etcdctl")
+  @Test("A program named put gets a pipe only through env")
   func program() async throws {
     let folder = TemporaryFolder()
     try folder.write("#!/bin/sh\necho \"$1\" $(cat)\n", to: "put")
     let output = try await folder.bash(
-      "chmod +x put; PATH=$PATH:$PWD etch --nodes 1 -c 'put /a 1' -c 'get /a | put x' -c 'etcdctl get x | put y'")
-    #expect(output.status == 0 && output.text == "OK\nOK\ny x 1\n", "\(output)")
+      "chmod +x put; PATH=$PATH:$PWD etch --nodes 1 -c 'put /a 1' -c 'get /a | put x' -c 'etcdctl get x | put y' -c 'get y | env put z'"
+    )
+    #expect(output.status == 0 && output.text == "OK\nOK\nOK\nz 1\n", "\(output)")
   }
 
   @Test(

@@ -21,7 +21,7 @@ struct RunbookTests {
   @Test(
     "Other shell syntax stops a file before its first line, and a pipe at that line",
     arguments: foreignLines + [
-      "echo seeding && etcdctl put /k v", "set -e", "for i in 1; do", "P=/app", "etcdctl get /a | grep a && exit 0",
+      "echo seeding && etcdctl put /k v", "etcdctl get /a | grep a && exit 0",
       "export ETCDCTL_API=3; date", #"etcdctl put /k {"a":"`date`"}"#, "echo a; (etcdctl del /a)",
       #"etch txn if mod(/a) > 0 then del /a 2>"log""#, "etcdctl get /a | grep a && exit $?",
     ])
@@ -34,6 +34,20 @@ struct RunbookTests {
       #expect(output.status != 0 && output.errorText.contains("does not support"), "\(command): \(output)")
       #expect(output.text == (command.hasPrefix("cat") ? "OK\n" : ""), "\(command): \(output)")
     }
+  }
+
+  @Test(
+    "A line for another shell is refused, with a remedy that means what the line meant",
+    arguments: [
+      ("set -euo pipefail", "scripts and pasted lines already stop"), ("for i in 1; do", "pipe a list to `each`"),
+      ("P=/app", "to set a variable"), ("rm -rf /d", "to run the system's `rm`, put ! before it; otherwise, omit -f"),
+      ("mkdir -p d", "to run the system's `mkdir`, put ! before it"), ("touch f", "to run the system's `touch`"),
+      ("get /a || put /a 2", "etch has no `||`"), ("echo a; del /a || put /a 2", "etch has no `||`"),
+      ("rm -f /a && rm /b", "omit -f"), ("watch /a --rev x", "expected a number"),
+    ])
+  func foreignCommand(line: String, remedy: String) async throws {
+    let output = try await run("put /a 1\n\(line)")
+    #expect(output.status != 0 && output.text.isEmpty && output.errorText.contains("remedy: \(remedy)"), "\(output)")
   }
 
   @Test(
@@ -122,7 +136,7 @@ struct RunbookTests {
 
   @Test(
     "A redirection that may differ from Bash's gets a note",
-    arguments: ["etcdctl get /a > f || true", "etcdctl get /a > f && cd /", "etch get /a > f"])
+    arguments: ["etcdctl get /a > f && cd /", "etch get /a > f"])
   func doubtfulRedirection(line: String) async throws {
     let output = try await run("put /a 1\n\(line)", as: "job --warnings-as-errors -f seed.sh")
     #expect(output.status == 0 && output.errorText.hasPrefix("note: seed.sh:2:"), "\(output)")
@@ -159,26 +173,7 @@ struct RunbookTests {
     #expect(piped.status == 128 && piped.errorText.contains("stdin:2:1: in a script with lines for Bash"), "\(piped)")
   }
 
-  @Test(
-    "The error for a line of the prompt names lines that work in a script",
-    arguments: [
-      ("ls -la /d", "a b"), ("time ls -1 /d", "a b"), ("cat /d/a", "a b"), ("rm -rf /d", ""), ("rm /d/a /d/b", ""),
-      ("del /d/a; put /d/c 1", "b c"),
-      ("NAME=value", "a b"), ("cat /d/a | tr 1 2 | put /d/c", "a b c"),
-    ])
-  func promptSpelling(line: String, names: String) async throws {
-    let seed = "put /d/a 1\nput /d/b 1\n"
-    let failure = try await run(seed + line)
-    let lines = failure.errorText.matches(of: /run: (.*)/).map(\.1)
-    try #require(failure.status != 0 && !lines.isEmpty, "\(failure)")
-    let output = try await run(seed + lines.joined(separator: "\n") + "\nget --prefix /d/ --keys-only > keys")
-    #expect(output.status == 0, "\(output)")
-    #expect(try folder.read("keys").matches(of: /\/d\/(.)/).map(\.1).joined(separator: " ") == names)
-  }
-
   @Test(arguments: [
-    ("get /d/", "job -f seed.sh", ":set patterns on"), ("get /d/a@2", "job -f seed.sh", ":set patterns on"),
-    (#"etcdctl put /k {"a":1}"#, "job --warnings-as-errors=all -f seed.sh", "single quotes"),
     ("etcdctl put /k <<\nv\nE", "job -f seed.sh", "no line of seed.sh was run"),
     ("", "etch --check seed.etch", "-f"), ("import $SECRETS", "job -v SECRETS=prod.yaml -f seed.sh", "prod.yaml"),
     ("etcdctl --endpoints=127.0.0.1:1 get a", "job -f seed.sh -- true", "--listen"),
@@ -191,19 +186,18 @@ struct RunbookTests {
   @Test(
     "A line that Bash would reject or damage runs",
     arguments: [
-      ("let d = !echo a b\netcdctl put /k $d", "a b", true),
-      (#"etcdctl put /k {"a": 1, "b": 2}"#, #"{"a": 1, "b": 2}"#, true),
-      (#"let q = echo 'a\"b'"# + "\n" + #"etcdctl put /k "{\"a\":\"$q\"}""#, #"{"a":"a\"b"}"#, false),
-      ("let n = echo -Xmx2g\netcdctl put /k \"$n\"", "-Xmx2g", false),
-      ("etch assert value(/k) = 1 and mod(/k) > 1", "1", false),
-      ("etch txn if mod(/k) < 9 then put /k 'a b'; del /z", "a b", false),
-      ("echo Done (etch get /k shows it)", "1", false),
+      ("let d = !echo a b\netcdctl put /k $d", "a b"),
+      (#"etcdctl put /k {"a": 1, "b": 2}"#, #"{"a": 1, "b": 2}"#),
+      (#"let q = echo 'a\"b'"# + "\n" + #"etcdctl put /k "{\"a\":\"$q\"}""#, #"{"a":"a\"b"}"#),
+      ("let n = echo -Xmx2g\netcdctl put /k \"$n\"", "-Xmx2g"),
+      ("etch assert value(/k) = 1 and mod(/k) > 1", "1"),
+      ("etch txn if mod(/k) < 9 then put /k 'a b'; del /z", "a b"),
+      ("echo Done (etch get /k shows it)", "1"),
     ])
-  func tolerated(lines: String, value: String, isNoted: Bool) async throws {
+  func tolerated(lines: String, value: String) async throws {
     let script = "etcdctl put /k 1\n\(lines)\nget /k"
-    let output = try await run(script, as: "job --strict --warnings-as-errors -f seed.sh")
-    #expect(output.text.hasSuffix("/k\n\(value)\n") && output.errorText.isEmpty != isNoted, "\(output)")
-    #expect(try await run(script, as: "job --warnings-as-errors=all -f seed.sh").status == (isNoted ? 128 : 0))
+    let output = try await run(script, as: "job --strict --warnings-as-errors=all -f seed.sh")
+    #expect(output.text.hasSuffix("/k\n\(value)\n") && output.errorText.isEmpty, "\(output)")
   }
 
   @Test("A flag in a value's variable is refused", arguments: ["--prev-kv", "v --lease=7", "v -w json"])

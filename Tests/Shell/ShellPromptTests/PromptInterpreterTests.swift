@@ -65,7 +65,7 @@ struct PromptInterpreterTests {
       "get --prefix ap": "/app/x\n1\n", "ls app/*": "/app/x\n", "grep 1 /app /both": "/app/x:1\n/both/x:1\n",
       "find app -name x": "/app/x\n", "ls app | grep -q /app/x": "",
       "get /nmae": "key /nmae not found; did you mean /name?",
-      "get pods": "/registry/pods/a/b\n", "get jobs": "key jobs not found", "cd app; pwd; cd": "/app/\n",
+      "get jobs": "key jobs not found", "cd app; pwd; cd": "/app/\n",
       "cd both; pwd; cd": "both/\n", "cd 'app'; pwd; cd": "app/\n", "cd /; find x; cd": "/app/x\n/both/x\n",
     ]
     for (line, expected) in cases { #expect(try await enter(line, at: prompt) == expected, "\(line)") }

@@ -10,7 +10,9 @@ import Testing
 struct TranslatorTests {
   private let translator = Translator(table: .standard)
 
-  private func statement(_ line: String) throws -> Statement { try #require(try CommandTable.standard.parser.firstStatement(in: line)) }
+  private func statement(_ line: String) throws -> Statement {
+    try #require(try CommandTable.standard.parser.firstStatement(in: line))
+  }
 
   @Test(
     arguments: #"""
@@ -57,9 +59,6 @@ struct TranslatorTests {
       \q => exit
       .. => cd ..
       cd ~ => cd
-      ls /a|wc -l => ls /a | wc -l
-      cat /a |grep 'x y' | head => get /a | grep 'x y' | head
-      cat /a 2>/dev/null => get /a
       get /a --print-value => get /a --print-value-only
       echo -n two words > /a => put /a 'two words'
       echo -5 | put /a => put -- /a -5

@@ -62,7 +62,8 @@ import Testing
 
   private static let pieces = [
     "get /k", "put", "ls", "time", "let x =", "repeat 2", "assert --fails", "txn if mod(a)", "alias a", "lease", "big",
-    "all", "t", "!", "|", "| each k", "|each", "| put", ">", ">>", "<", "<<E", "\nE\n", "&", "&&", "||", ";", "--", "-w",
+    "all", "t", "!", "|", "| each k", "|each", "| put", ">", ">>", "<", "<<E", "\nE\n", "&", "&&", "||", ";", "--",
+    "-w",
     "'", "\"", "\\", "$x", "$(", ")", "`", "{", "}", "[", "#", "\n", "\r\n", "\\\n", "é", "{\"a\": 1}",
   ]
 

@@ -52,7 +52,9 @@ struct TokenizerTests {
 
   @Test(
     "A final carriage return ends the line, as `$(cat FILE)` leaves it of a CRLF",
-    arguments: [("put b 2\r", "2"), ("put b '2'\r", "2"), ("put b 2 \r", "2"), ("put b '2\r'", "2\r"), ("put b [2]\r", "[2]")])
+    arguments: [
+      ("put b 2\r", "2"), ("put b '2'\r", "2"), ("put b 2 \r", "2"), ("put b '2\r'", "2\r"), ("put b [2]\r", "[2]"),
+    ])
   func finalCarriageReturn(text: String, value: String) throws {
     #expect(try Self.words(text) == [["put", "b", value]])
   }
@@ -90,7 +92,7 @@ struct TokenizerTests {
     ("!ls \\\r\n!x", [["!", "ls !x"]]),
     ("put a <<EOF\r\nx\r\nEOF\r\n", [["put", "a", "x\n"]]),
     ("put a <<EOF\r\nx\r\nEOF\r", [["put", "a", "x\n"]]),
-    ("put a\rb c\r", [["put", "a\rb", "c\r"]]),
+    ("put a\rb c\r", [["put", "a\rb", "c"]]),
     (#"put /a {"port":8080} {"a b": [1, "}"]}"#, [["put", "/a", #"{"port":8080}"#, #"{"a b": [1, "}"]}"#]]),
     (#"txn put a {"x": "C:\\t"}; put b ["y"]"#, [["txn", "put", "a", #"{"x": "C:\\t"};"#, "put", "b", #"["y"]"#]]),
     (

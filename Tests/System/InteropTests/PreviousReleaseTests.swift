@@ -18,18 +18,6 @@ struct PreviousReleaseTests {
     let keys: String
   }
 
-  /// Parts of the refusals that changes.md lists.
-  private let listedRefusals = [
-    "would never expire", "would lose their leases", "with a lease", "have a lease", "lease has ended",
-    "would apply to all of", "inside a pipeline", "accept a source without keys", "has no key at or below",
-  ]
-
-  /// The output with today's wordings, and without the quotes of keys, which have changed too.
-  private static func reworded(_ output: String) -> String {
-    output.replacing("the same already", with: "unchanged").replacing("took back", with: "undid")
-      .replacing(/left (.*) as it is/) { "skipped \($0.1) without undoing it" }.replacing(/['`\\]/, with: "")
-  }
-
   /// The lines of one of the judge's sessions, with a snapshot of the keys that they begin with.
   private struct GeneratedScript {
     let folder = TemporaryFolder()
@@ -64,7 +52,7 @@ struct PreviousReleaseTests {
       let source = FileManager.default.fileExists(atPath: data) ? node.suffix(2) : node.prefix(2)
       let keys = try await Program.run(program, source + ["get", "--prefix", "", "-w", "ndjson"])
       try #require(keys.status == 0, "\(keys)")
-      return (Outcome(status: run.status, output: reworded(run.text), keys: keys.text), run.errorText)
+      return (Outcome(status: run.status, output: run.text, keys: keys.text), run.errorText)
     }
   }
 
@@ -76,13 +64,8 @@ struct PreviousReleaseTests {
     var statuses: [Int32: Int] = [:]
     for seed in first..<first + UInt64(TestTier.count(merge: 100)) {
       let script = try await GeneratedScript(seed: seed)
-      let (old, oldErrors) = try await script.outcome(of: try #require(previous), strictness)
+      let (old, _) = try await script.outcome(of: try #require(previous), strictness)
       let (new, errors) = try await script.outcome(of: Program.etch, strictness)
-      // Only the release warned of this, which stops it with --warnings-as-errors.
-      if new != old, old.status != 0, oldErrors.contains("is relative to the current directory") { continue }
-      if new != old, listedRefusals.contains(where: { errors.contains($0) }) { continue }
-      // The check before a file runs may refuse only a script that failed, and must then leave no output.
-      if new != old, errors.contains("was run"), old.status != 0, new.status != 0, new.output.isEmpty { continue }
       #expect(new == old, "seed \(seed), \(script.flags.suffix(1))\n\(script.text)\(errors)")
       statuses[old.status, default: 0] += 1
     }
@@ -90,7 +73,7 @@ struct PreviousReleaseTests {
     #expect(statuses[0] != nil && statuses.count > 2, "the scripts must both succeed and fail")
   }
 
-  @Test("Generated shell scripts differ only where they were wrong", .needsEtcd35, .needsProgram("python3"))
+  @Test("Generated shell scripts have the same output, exit status and state", .needsEtcd35, .needsProgram("python3"))
   func shellScripts() async throws {
     try await BashScriptTests.compare(count: TestTier.count(merge: 200), ["--previous", try #require(previous)])
   }

@@ -52,7 +52,7 @@ extension Command {
     guard words.count == 1, parser.aliases[words[0].text] == nil, let (name, value) = words[0].assignment,
       let statement = try parser.firstStatement(in: value.text)
     else { return words }
-    guard statement.redirections.sign == nil, !statement.isBackground, !value.text.contains("\n") else {
+    guard statement.redirections.isEmpty, !statement.isBackground, !value.text.contains("\n") else {
       throw ShellError("an alias must be a single command, without a pipe, a redirection or &", at: words[0])
     }
     return [Word(name)] + statement.words

@@ -32,7 +32,8 @@ extension ScriptCheck {
     if let mistake = line.mistake { throw mistake }
   }
 
-  private func check(_ parsed: CommandTable.Parsed, of line: Line, hasPlaceholders: Bool, at place: Place) async throws {
+  private func check(_ parsed: CommandTable.Parsed, of line: Line, hasPlaceholders: Bool, at place: Place) async throws
+  {
     defer { record(parsed, hasPlaceholders: hasPlaceholders, isPasted: place.isPasted) }
     try Guards(of: session).checkForm(of: parsed, isCaptured: place.isCaptured)
     guard parsed.command.syntax != .quotation, var inner = parsed.inner else {

@@ -33,7 +33,9 @@ extension ScriptCheck {
     let effects = parsed.effects
     let command = parsed.command
     let keepsConnection = isPasted || effects.writes || effects.contains(.configures) || command.name == "echo"
-    if !keepsConnection || command.group == .members || effects.contains(.connects) { forecast.isConnectionKnown = false }
+    if !keepsConnection || command.group == .members || effects.contains(.connects) {
+      forecast.isConnectionKnown = false
+    }
     let waits = command.name == "sleep" || command.syntax == .comparisons || command.syntax == .wrapper
     if waits || !effects.isDisjoint(with: [.waits, .keepsRunning, .writesFiles]) { forecast.mayHaveNewFiles = true }
     guard !forecast.mayWriteAnyFile else { return }

@@ -97,7 +97,8 @@ package final class ScriptCheck {
     }
   }
 
-  private func check(_ line: Line, of kind: LineKind, _ runbook: inout Runbook, readBy reader: ScriptReader) async throws
+  private func check(_ line: Line, of kind: LineKind, _ runbook: inout Runbook, readBy reader: ScriptReader)
+    async throws
   {
     let placeholders = Placeholders(in: line, session.variables)
     // Define the variables even if the line is invalid, so that later uses don't cause further errors.

@@ -233,7 +233,8 @@ extension Word {
 
   /// The metacharacters that are allowed in this word of a line such as `txn if mod(/a) > 1 then put /a 1; del /b`.
   fileprivate var comparisonSigns: String {
-    let hasComparisonOperator = ["<", ">", ">>"].contains(where: isKeyword) || text.contains(")>") || text.contains(")<")
+    let hasComparisonOperator =
+      ["<", ">", ">>"].contains(where: isKeyword) || text.contains(")>") || text.contains(")<")
     return hasComparisonOperator ? "()<>" : "();"
   }
 

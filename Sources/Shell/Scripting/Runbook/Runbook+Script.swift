@@ -113,7 +113,8 @@ extension Runbook {
   /// Sets ``mayBeInBlock`` if a refused line, such as `if …; then` or `… || exit`, makes later lines conditional.
   mutating func recordBlock(openedBy line: Line) {
     guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return }
-    let opensBlock = ["then", "do", "in"].contains(last.text) || [.and, .or].contains(Separator(last)?.kind)
+    let opensBlock =
+      ["then", "do", "in"].contains(last.text) || [.and, .or].contains(Separator(last)?.kind)
       || last.bytes.last == UInt8(ascii: "{")
     if opensBlock || line.statement.words.contains(where: { $0.isKeyword("exit") }) { mayBeInBlock = true }
   }
@@ -124,7 +125,7 @@ extension Runbook {
     let name = words[0].text
     guard var error = line.usageError, line.mistake == nil, !line.failsForAnyValues(with: error) else { return nil }
     if name == "set", words.dropFirst().first?.looksLikeFlag == true {  // As in `set -euo pipefail`.
-      return CommandSpelling.first(matching: words)?.remedy.map(error.advising)
+      return CommandSpelling.advice(for: words).map(error.advising)
     }
     // After a `!`, the system shell would also run any etch command that follows a separator.
     let mayMeanFiles = Self.fileCommands.contains(name) || (isShellScript && Self.conflictingCommands.contains(name))

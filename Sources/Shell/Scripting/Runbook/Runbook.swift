@@ -133,7 +133,8 @@ package struct Runbook: Sendable {
     case (.client, nil, _) where difference.mayHideFlags:
       error = ShellError(
         "the command was not run, because it uses backticks or takes flags from a variable", at: difference.word)
-    case (.client, _, _) where line.problem?.isAboutSeparator(difference.word) == true: break  // The difference describes it.
+    // The difference describes a separator.
+    case (.client, _, _) where line.problem?.isAboutSeparator(difference.word) == true: break
     case (.client, _, .failure(let parseError)), (.compound, _, .failure(let parseError)): error = parseError
     default: break
     }

@@ -59,8 +59,8 @@ struct Binder {
       if mistake?.line == error.line, mistake?.column == error.column { mistake = nil }
       throw error
     }
-    if simple.redirections.sign != nil { parsed.redirection = try redirection(of: simple, editing: editing) }
-    if command.runsSystemLine, simple.redirections.sign == nil {
+    if !simple.redirections.isEmpty { parsed.redirection = try redirection(of: simple, editing: editing) }
+    if command.runsSystemLine, simple.redirections.isEmpty {
       parsed.words[0].bytes = Array(editing(SystemLine(parsed.words[0].text)).text.utf8)
     }
     if let variables = expander?.variables, !variables.values.isEmpty {
@@ -108,7 +108,9 @@ struct Binder {
     var parsedInner = try bind(&inner)
     parsed.words.replaceSubrange((parsed.words.count - 1)..., with: inner.leadingWords)
     // `let` and `assert --fails` apply to the whole pipeline. Other wrappers write their output into the pipe.
-    if command.syntax == .wrapper || command.syntax == .quotation { parsed.redirection = parsedInner.redirection.take() }
+    if command.syntax == .wrapper || command.syntax == .quotation {
+      parsed.redirection = parsedInner.redirection.take()
+    }
     parsed.inner = parsedInner
     return parsed
   }
@@ -116,7 +118,9 @@ struct Binder {
   /// Validates the `NAME =` before a command, and records the name.
   private mutating func readAssignment(_ words: ArraySlice<Word>, of inner: Call) throws(ShellError) {
     let name = words[words.startIndex]
-    guard words.last?.isKeyword("=") == true, Word.isVariableName(name.bytes) else { throw .malformedAssignment(at: name) }
+    guard words.last?.isKeyword("=") == true, Word.isVariableName(name.bytes) else {
+      throw .malformedAssignment(at: name)
+    }
     assignedName = name.text
     let value = inner.first
     let first = value.words[0]

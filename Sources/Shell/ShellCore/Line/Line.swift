@@ -61,7 +61,9 @@ package struct Line: Sendable {
     isVariableMissing = false
   }
 
-  package var call: Call { trees?.parsed ?? .command(SimpleCommand(try? command.get().command, words: statement.words)) }
+  package var call: Call {
+    trees?.parsed ?? .command(SimpleCommand(try? command.get().command, words: statement.words))
+  }
 
   var boundCall: Call { trees?.bound ?? call }
 

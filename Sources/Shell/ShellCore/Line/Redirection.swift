@@ -62,7 +62,8 @@ package final class Redirection: Sendable {
       // The dry run skips the redirection, but still runs the command, because its failure would stop the script.
       try await invoke(Console(sink: DiscardedOutput(errors: session.console), to: .redirection()))
     } else if parsed.isBackground {
-      let file = try JobFile(line.paths(with: session.variables).first ?? "", appends: target.kind == .append, in: session)
+      let file = try JobFile(
+        line.paths(with: session.variables).first ?? "", appends: target.kind == .append, in: session)
       try await invoke(Console(sink: file, to: .redirection()))
     } else {
       try await OutputPipe(from: parsed, to: target, in: session, printingOn: output).run(invoke)

@@ -100,12 +100,23 @@ package struct SecretFinder {
         }
       case .put:
         guard let line = part.command.systemLine, finder.holdsSecret(in: line, storedBy: next) else { break }
-        let start = part.command.redirections.sign == nil ? words.count - 1 : part.leadingWords.count + 1
+        let start = part.command.redirections.isEmpty ? words.count - 1 : part.leadingWords.count + 1
         found += words.indices.dropFirst(start).flatMap { Item(words[$0], at: $0).secret() }
-      case nil: break
+      case nil: found += finder.secrets(inPipelineOfDefinition: part)
       }
       return (part, found)
     }
+  }
+
+  /// Masks the whole pipeline in `alias NAME COMMAND | …` if the alias has a secret when it runs.
+  private func secrets(inPipelineOfDefinition part: Call.Part) -> [Secret] {
+    let definition = Statement(words: Array(part.command.arguments.dropFirst()))
+    guard part.command.command?.syntax == .definition, !definition.redirections.isEmpty,
+      depth >= Self.depthLimit || nested.holdsSecret(settings.parser(table).parse(definition))
+    else { return [] }
+    let words = part.words
+    let start = words.count - definition.words.count + definition.commandWords.count + 1
+    return words.indices.dropFirst(start).flatMap { Item(words[$0], at: $0).secret() }
   }
 
   /// In `get K | jq … | put K`, the new value is in the program's arguments.

@@ -13,7 +13,9 @@ extension Session {
   private static func text(of part: Call.Part, masking found: [SecretFinder.Secret]) -> String {
     let words = part.words
     let secrets = Dictionary(grouping: found, by: \.index)
-    let programStart = words.count - (part.command.redirections.output?.words.count ?? 0)
+    let isDefinition = part.command.command?.syntax == .definition
+    let redirections = isDefinition ? Statement(words: words).redirections : part.command.redirections
+    let programStart = words.count - (redirections.output?.words.count ?? 0)
     var shown = words.enumerated().map { index, word in
       if word.isVariable, index < programStart { return word.text }
       if words[0].text == "export", word.isClientVariable, let name = word.assignment?.name {
@@ -31,6 +33,8 @@ extension Session {
       let line = part.consumer == nil ? words[index].text : String(decoding: words[index].bytes.trimmed, as: UTF8.self)
       shown.replaceSubrange((index - 1)...index, with: ["!" + (secrets[index] == nil ? line : Secrets.mask)])
     }
-    return shown.joined(separator: " ")
+    // One mask stands for several hidden words in a row.
+    let kept = shown.indices.filter { $0 <= programStart || shown[$0] != Secrets.mask || shown[$0 - 1] != Secrets.mask }
+    return kept.map { shown[$0] }.joined(separator: " ")
   }
 }

@@ -130,9 +130,13 @@ package struct Guards {
       throw ShellError(
         message, remedy: remedy, run: [.system("\(session.executablePath) --nodes 5")], status: ExitStatus.unsupported)
     case .session where session.mode == .oneShot:
+      // A new session has nothing to undo.
+      let remedy =
+        command.effects.contains(.undoes)
+        ? "use `revert KEY` to restore a key's previous value"
+        : "to run it in a session, use `etch -c COMMAND -c COMMAND`"
       throw ShellError(
-        "\(command.name) works only at the prompt and in scripts",
-        remedy: "to run it in a session, use `etch -c COMMAND -c COMMAND`", status: ExitStatus.unsupported)
+        "\(command.name) works only at the prompt and in scripts", remedy: remedy, status: ExitStatus.unsupported)
     default: break
     }
   }

@@ -115,7 +115,9 @@ package struct Variables: Sendable {
   }
 
   /// Replaces the variables in a word by their values. Leaves the word as it is if one of them is not set.
-  package func replace(in word: inout Word, _ references: [Word.Reference], keepingJSON keepsJSON: Bool) throws(ShellError) {
+  package func replace(in word: inout Word, _ references: [Word.Reference], keepingJSON keepsJSON: Bool)
+    throws(ShellError)
+  {
     guard references.allSatisfy({ values[$0.name] != nil }) else { return }
     if !traced.isEmpty { word.tracedValues += references.compactMap { traced[$0.name] } }
     if let first = references.first, first.place == word.bytes.indices { word.variableName = first.name }

@@ -51,7 +51,7 @@ extension Command: CommandSyntax {
   private static let assignmentWordCount = 2
 
   package var runsPrograms: Bool { effects.contains(.runsPrograms) }
-  package var keepsRunning: Bool { effects.contains(.keepsRunning) }
+  package var keepsRunning: Bool { syntax == .programAfterDashes && effects.contains(.keepsRunning) }
   package var takesNodeGroups: Bool { group == .lab && parameters.contains { $0.kind == .nodeGroups } }
 
   package func startOfCommand(in arguments: ArraySlice<Word>) -> Int? {

@@ -149,12 +149,10 @@ extension CommandTable {
       return reader
     }
     let start = position
-    var trialFlags = flags
-    if (try? reader(of: known).read(words, &position, into: &trialFlags)) != nil {
-      flags = trialFlags
-      return
-    }
+    var trialFlags = FlagValues()
+    let isKnown = (try? reader(of: known).read(words, &position, into: &trialFlags)) != nil
     position = start
+    if isKnown { return try reader(of: known).read(words, &position, into: &flags) }
     // Accept the flags of `ls`, `grep` etc. only if the line names that command, so that `-o json get KEY` is an error.
     let owners = commands.filter { command in
       command.group != .navigation || words.contains { self[$0.text.lowercased()] === command }

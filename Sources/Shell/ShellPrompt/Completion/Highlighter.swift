@@ -38,7 +38,7 @@ struct Highlighter: Sendable {
   ///
   /// - Parameter consumerLimit: how many times to follow `| each` or `| put`. A valid line has at most one of each.
   private func styles(of text: [UInt8], consumerLimit: Int = 2) -> [String] {
-    let continuation: Tokenizer.Continuation = { [translator] in translator.awaitsNextLine(after: $0) }
+    let continuation: LineContinuation = { [translator] in translator.awaitsNextLine(after: $0) }
     let line = Draft(text, parser, continuation: continuation, until: readsOwnLines)
     var styles = line.places.map { place in
       switch place {
@@ -62,20 +62,25 @@ struct Highlighter: Sendable {
       }
       styles[pipe] = Style.command
       styles.replaceSubrange(
-        range, with: Highlighter(translator: translator).styles(of: Array(text[range]), consumerLimit: consumerLimit - 1))
+        range,
+        with: Highlighter(translator: translator).styles(of: Array(text[range]), consumerLimit: consumerLimit - 1))
     }
     return styles
   }
 
   /// Colours etch's own words, up to and including the first pipe or redirection.
   private func paint(_ statement: Statement, _ call: Call, in line: Draft, _ styles: inout [String]) {
-    let sign = call.innermost.first.redirections.sign
+    let sign = call.innermost.first.redirections.firstOperator
     let end = sign?.span.lowerBound ?? call.consumer?.offsets?.pipe ?? .max
-    let words = statement.words.prefix { $0.span.lowerBound < end || sign?.isFromAlias == true && $0.span == sign?.span }
+    let words = statement.words.prefix {
+      $0.span.lowerBound < end || sign?.isFromAlias == true && $0.span == sign?.span
+    }
     let commands = translator.list(in: Statement(words: Array(words.prefix(Self.wordLimit)))).commands
     var wordStyles = commands.flatMap { self.styles(of: $0.words[...], in: line) }
     if let sign { wordStyles.append((sign, Style.command)) }
     for (word, style) in wordStyles {
+      // A word with a variable is not marked as wrong, because its value is not known yet.
+      if style == Style.bad, !variables.values.isEmpty, !word.variableParts.isEmpty { continue }
       for index in word.span.clamped(to: styles.indices) { styles[index] = style }
     }
     if !variables.values.isEmpty { paintVariables(of: words, in: line, &styles) }

@@ -43,7 +43,8 @@ struct Hinter: Sendable {
       // List the remaining parameters. A repeated parameter becomes optional once there is an argument. Add `[flags]`
       // if only the command's name has been typed.
       let rest = command.parameters[index...].map { $0.isRepeated && !words.isEmpty ? "[\($0.name)]..." : $0.usage }
-      let isOnlyName = words.isEmpty && !translator.parser.expandingAlias(in: line.words).contains(where: \.looksLikeFlag)
+      let isOnlyName =
+        words.isEmpty && !translator.parser.expandingAlias(in: line.words).contains(where: \.looksLikeFlag)
       return (rest + (isOnlyName && !command.flags.isEmpty ? ["[flags]"] : [])).joined(separator: " ")
     }
   }

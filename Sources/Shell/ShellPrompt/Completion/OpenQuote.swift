@@ -10,7 +10,8 @@ struct OpenQuote {
   private let head: (source: String, bytes: [UInt8])
 
   init?(in text: String, _ line: TypedLine, cursor: Int) {
-    guard let quote = line.quote, let head = line.openingQuote(in: text, cursor: cursor), head.source.hasSuffix(String(quote))
+    guard let quote = line.quote, let head = line.openingQuote(in: text, cursor: cursor),
+      head.source.hasSuffix(String(quote))
     else { return nil }
     self.line = line
     self.head = head

@@ -132,7 +132,8 @@ struct PromptLoop {
   ///
   /// - Parameter known: a statement that has been translated already.
   private func runNext(_ reader: ScriptReader, known: (statement: Statement, commands: [Translation])?) async
-    -> (Result<Bool, any Error>, wasInterrupted: Bool) {
+    -> (Result<Bool, any Error>, wasInterrupted: Bool)
+  {
     let interpreter = interpreter
     let canceller = TaskCanceller<Bool, any Error>()
     let result = await interrupts.handling(canceller.cancel) {

@@ -38,7 +38,9 @@ enum ExtraArguments {
   static func commandPerName(_ statement: Statement, _ table: CommandTable, _ settings: Settings) -> [Statement] {
     let words = statement.words
     let name = words[0].text
-    guard statement.redirections.sign == nil, !statement.isBackground, settings.aliases[name] == nil else { return [statement] }
+    guard statement.redirections.isEmpty, !statement.isBackground, settings.aliases[name] == nil else {
+      return [statement]
+    }
     // Prefer separate `get`s to the transaction that `translate` makes, because only they report a missing key.
     if ["get", "cat"].contains(name), translate(words) != nil {
       return words.dropFirst().map { Statement(words: [Word("get"), $0]) }

@@ -12,7 +12,7 @@ enum MisreadCommand {
     if name == "du", arguments.map(\.text) == ["-h"] {
       return (.command, statement.replacingCommand(with: [Word(name)]), "this command does not take -h in etch")
     }
-    guard statement.redirections.sign == nil, let (words, reason) = translate(name, arguments) else { return nil }
+    guard statement.redirections.isEmpty, let (words, reason) = translate(name, arguments) else { return nil }
     return (.command, statement.replacingCommand(with: words), reason)
   }
 

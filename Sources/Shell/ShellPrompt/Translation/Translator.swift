@@ -145,7 +145,7 @@ extension Session {
   }
 
   /// Decides whether a trailing operator continues the line, using the session's current aliases and variables.
-  var continuation: Tokenizer.Continuation {
+  var continuation: LineContinuation {
     // Weak, because the session may own the reader that keeps this rule.
     { [weak self] line in self?.translator.awaitsNextLine(after: line) ?? false }
   }

@@ -6,7 +6,7 @@ extension Parser {
   /// Removes the text from `| each` or `| put` on from the command, and parses it.
   func takeConsumer(from command: inout SimpleCommand, _ context: Context) -> Consumer? {
     if let output = command.redirections.output {
-      guard output.kind == .pipe, command.redirections.input == nil else { return nil }
+      guard output.kind == .pipe else { return nil }
       let text = Array(output.sign.bytes + output.text.words + output.text.rest)[...].withLineFeeds
       guard let split = Split(text, isAfterCommand: true) else { return nil }
       let programs = split.programs.dropFirst()

@@ -28,7 +28,7 @@ extension Parser {
     if entersDefinitions, last.command?.syntax == .definition, last.arguments.count > 1 {
       last = parse(Array(last.arguments.dropFirst()), Context(isThorough: false)).innermost.first
     }
-    if last.redirections.sign != nil {
+    if !last.redirections.isEmpty {
       let previous = last.redirections.words.dropLast().last
       return last.command != nil && ![nil, .pipe].contains(previous?.sign) ? .file : .unknown
     }

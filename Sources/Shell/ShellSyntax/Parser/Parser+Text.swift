@@ -2,7 +2,7 @@ import ShellLanguage
 
 // Splits a text that is complete. A script arrives in pieces, and `ScriptReader` splits it.
 extension Parser {
-  package func statements(in text: String, continuation: Tokenizer.Continuation? = nil) throws(ShellError)
+  package func statements(in text: String, continuation: LineContinuation? = nil) throws(ShellError)
     -> [Statement]
   {
     try Tokenizer.statements(in: text, rule: systemLineRule, continuation: continuation)
@@ -21,7 +21,7 @@ extension Parser {
   }
 
   /// True if the text needs another line: it ends inside a quote, a here-document or a continued line.
-  package func isIncomplete(_ text: String, continuation: Tokenizer.Continuation? = nil) -> Bool {
+  package func isIncomplete(_ text: String, continuation: LineContinuation? = nil) -> Bool {
     var tokenizer = Tokenizer(rule: systemLineRule, continuation: continuation)
     return (try? tokenizer.read(ArraySlice(text.utf8) + [UInt8(ascii: "\n")])) != nil && tokenizer.isInStatement
   }

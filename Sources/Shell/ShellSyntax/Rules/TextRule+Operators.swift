@@ -26,7 +26,7 @@ extension TextRule {
   static func embeddedOperator(_ site: Site) -> ShellError? {
     func mayHaveOperator(_ word: Word) -> Bool {
       word.endsBare && (word.origin == .bare || word.mayHaveVariables) && word.bytes.contains(where: \.isOperatorSign)
-        && word.sign == nil && word.attachedOperator == nil
+        && word.sign == nil && word.attachedOperator == nil && !word.joinsCommands
     }
     guard site.command.arguments.contains(where: mayHaveOperator) else { return nil }
     let operands = site.parser.grammar.operands(of: site.command)
@@ -78,7 +78,7 @@ extension TextRule {
         at: consumer.statement.words.first)
     }
     let redirections = site.command.redirections
-    guard site.isBackground, let sign = redirections.sign else { return nil }
+    guard site.isBackground, let sign = redirections.firstOperator else { return nil }
     guard redirections.input == nil, let output = redirections.output, output.kind != .pipe, output.words.count == 1,
       !output.words.contains(where: { $0.origin == .bare && $0.text.contains(where: "`(*?;|&".contains) })
     else {

@@ -22,9 +22,9 @@ extension TextRule {
     let word = words[index]
     if word.beginsWithBacktick {
       let closing = word.bytes.dropFirst().firstIndex(of: backtick)
-      let isClosed =
-        closing.map { $0 == word.bytes.count - 1 }
-        ?? (word.endsBare && words[(index + 1)...].contains { $0.endsBare && $0.bytes.last == backtick })
+      // Search only up to the next word that opens backticks, which gets its own turn.
+      let end = words[(index + 1)...].first { $0.beginsWithBacktick || ($0.endsBare && $0.bytes.last == backtick) }
+      let isClosed = closing.map { $0 == word.bytes.count - 1 } ?? (word.endsBare && end?.bytes.last == backtick)
       if isClosed { return .commandSubstitution("backticks", in: word) }
     }
     return word.partsThatMayHaveExpansions.contains { $0.contains("$(") } ? .commandSubstitution("$(…)", in: word) : nil

@@ -23,7 +23,9 @@ extension Tokenizer {
       if asSpaces { text += repeatElement(UInt8(ascii: " "), count: bytes.count) } else { text += bytes }
     }
 
-    mutating func omit(_ offsets: Range<Int>) { omitted = (omitted.isEmpty ? offsets : omitted).lowerBound..<offsets.upperBound }
+    mutating func omit(_ offsets: Range<Int>) {
+      omitted = (omitted.isEmpty ? offsets : omitted).lowerBound..<offsets.upperBound
+    }
 
     mutating func addOperator(at index: Int, endingAt offset: Int) { operators.append((index, place(of: offset))) }
 

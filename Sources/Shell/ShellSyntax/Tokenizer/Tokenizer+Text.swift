@@ -3,7 +3,7 @@ import ShellLanguage
 extension Tokenizer {
   /// Splits a complete text into statements.
   static func statements(
-    in text: String, rule: SystemLineRule = .firstWordOnly, continuation: Continuation? = nil
+    in text: String, rule: SystemLineRule = .firstWordOnly, continuation: LineContinuation? = nil
   ) throws(ShellError) -> [Statement] {
     var tokenizer = Tokenizer(rule: rule, continuation: continuation)
     let found = try tokenizer.read(Array(text.utf8)[...])

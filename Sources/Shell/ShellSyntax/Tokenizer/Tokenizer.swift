@@ -18,9 +18,6 @@ import SystemShell
 /// Input may arrive in pieces of any size. The tokenizer keeps its place between them and looks at each byte once, so
 /// that a line of 10 MiB or a value of 10,000 lines takes linear time.
 public struct Tokenizer {
-  /// Decides whether the next line belongs to a statement that has a ``Statement/trailingOperator``.
-  public typealias Continuation = @Sendable (Statement) -> Bool
-
   /// A construct that the input so far leaves open.
   enum Opening: Equatable {
     case quote(Character)
@@ -106,7 +103,7 @@ public struct Tokenizer {
   let isTyped: Bool
   public var rule: SystemLineRule
   /// If nil, a statement ends with its line even after an operator.
-  public var continuation: Continuation?
+  public var continuation: LineContinuation?
   /// The state of a system line that backslashes have continued, and the number of bytes that it has read.
   private var continuedSystemLine: (ending: SystemLineScanner, count: Int)?
 
@@ -118,7 +115,7 @@ public struct Tokenizer {
   /// - Parameter isTyped: true at a prompt, where the line after an open bracket always continues the value. In a
   ///   script, that line may be the next command.
   public init(
-    line: Int = 1, isTyped: Bool = false, rule: SystemLineRule = .firstWordOnly, continuation: Continuation? = nil
+    line: Int = 1, isTyped: Bool = false, rule: SystemLineRule = .firstWordOnly, continuation: LineContinuation? = nil
   ) {
     self.line = line
     self.isTyped = isTyped

@@ -12,7 +12,7 @@ package struct Draft {
 
   /// - Parameter isLast: true if no statements follow this one. The rest of the text stays plain.
   package init(
-    _ bytes: [UInt8], _ parser: Parser, continuation: Tokenizer.Continuation?, until isLast: (Statement) -> Bool
+    _ bytes: [UInt8], _ parser: Parser, continuation: LineContinuation?, until isLast: (Statement) -> Bool
   ) {
     var tokenizer = Tokenizer(rule: parser.systemLineRule, continuation: continuation)
     for (position, byte) in bytes.enumerated() {

@@ -115,7 +115,8 @@ package struct TypedLine: Sendable {
     typed = zip(typed, word.bytes).prefix { $0 == $1 }.map(\.0)
     closesQuote = quote != nil && openQuote == nil
     endsQuoted = !word.endsBare
-    let nameEnd = word.bytes.indices.dropFirst(typed.count).first { word.endsName(at: $0, isRevision) } ?? word.bytes.count
+    let nameEnd =
+      word.bytes.indices.dropFirst(typed.count).first { word.endsName(at: $0, isRevision) } ?? word.bytes.count
     rest = Array(word.bytes[typed.count..<nameEnd])
     if nameEnd < word.bytes.count { suffix = word.part(nameEnd..<word.bytes.count).sourceText }
   }

@@ -165,7 +165,7 @@ struct LocalFlagTests {
   func guesses() async throws {
     try await expectRefusal(["-c", "context add prod --local"], saying: "add `context NAME`", "~/.etchrc")
     try await expectRefusal(["-c", "context list"], saying: "run `use`")
-    #expect(try await machine.etch(["context", "list"]).errorText.contains("`etch -c use`"))
+    #expect(try await machine.etch(["context", "list"]).errorText.contains("`etch -c COMMAND"))
     let output = try await machine.etch(["-c", "echo"], variables: ["ETCH_LOCAL": "1", "ETCDCTL_SSH": "cp1"])
     #expect(output.errorText.contains("ETCDCTL_SSH is ignored; pass --ssh"), "\(output)")
     #expect(output.errorText.contains("ETCH_LOCAL is ignored; pass --local"), "\(output)")

@@ -118,7 +118,8 @@ struct CommandTableCompletionTests {
     let alphabet = Array(" '\"\\$`*?[]{}|<>&;#@!/~=2a\n".utf8) + [0, 0xff]
     for _ in 0..<3000 {
       let name = (0..<Int.random(in: 1...5, using: &random)).map { _ in alphabet.randomElement(using: &random)! }
-      let statement = try #require(try CommandTable.standard.parser.firstStatement(in: "get " + Quoting.name(name, isKey: true)))
+      let statement = try #require(
+        try CommandTable.standard.parser.firstStatement(in: "get " + Quoting.name(name, isKey: true)))
       try #require(statement.words.map(\.bytes) == [Array("get".utf8), name], "\(Quoting.name(name))")
       let word = statement.words[1]
       #expect(word.sign == nil && word.attachedOperator == nil && !word.hasActiveWildcard && !word.endsInSemicolon)

@@ -20,7 +20,10 @@ struct ScriptPreflightTests {
       "etch cd /ran\netcdctl get /a --keys-only --count-only", "put /a 2 --ttl 30s --ignore-lease",
       "putt /b 1", "put /b $unset", "txn\n\nput /b $unset\n\n", "txn <<E\n\nput /b $unset\n\nE", "put /b 1;",
       "put /b 1 2", "txn\n\nput /b it's\n\n\nputt /b 1",
-      "put /b <<E\n1\nE \nE",
+      "put /b <<E\n1\nE \nE", "let v = get /ran/a\nptu /b $v", "let v = get /ran/a\nput /b $v --prefx",
+      "let v = get /ran/a\nassert cuont(/a/) = $v", "assert cuont(/a/) = 0", "txn if mod(/a) = 0 put /a 1",
+      "let v = get /ran/a\nif [ \"$v\" = 1 ]; then", "source missing", "ls /ran | each k source bad", "time source bad",
+      "let v = get -r /a /b", "let v = echo 1\nlet c = echo del\ntime $c /ran",
       "role grant-permission r read /a /b --prefix", "export /ran out --format folder --prune --exclude x",
     ])
   func caught(lines: String) async throws {
@@ -44,6 +47,10 @@ struct ScriptPreflightTests {
     "txn\nmod(\"/ran\") > \"0\"\n\nput /b it's\n\nfail\n\nput /c 1", "user add joe --interactive=false\nsecret",
     "import -\n{\"a\": 1}", "!echo 'let v = echo 1' > more\nsource more\nput /b $v",
     "put /doc <<'E'\netcdctl get /a\nE\ncp /doc /copy", "assert --fails :set output none",
+    "keys / | each k let last = get $k\nput /b $last",
+    "let f = echo json\nget /ran -w $f", "let h = echo healthy\nassert cluster(health) = $h",
+    "let t = echo mod\nassert $t(/ran) > 0", "let f = echo more\nput /s 'echo 1'\nget /s > $f\nsource more",
+    "assert --fails source missing", "keys /none | each k :set output none",
     "assert --fails source bad", "let d = echo /ran\ndel -r $d/x",
     "alias g get /ran --min-mod-rev 2 --max-mod-rev $n\nlet n = echo 9\nrepeat 2 g",
   ])
@@ -63,6 +70,27 @@ struct ScriptPreflightTests {
     let refused = try await run("del --prefix /t/$name", as: "etch --nodes 1 -v name= -f job")
     #expect(refused.status == 128 && refused.text.isEmpty, "\(refused)")
     #expect(try await run(":set readonly on\nput /a $v", as: "etch --nodes 1 -v v=1 --dry-run -f job").status == 0)
+  }
+
+  @Test("The check leaves a named pipe to the script")
+  func namedPipe() async throws {
+    let output = try await run("source lines", as: "mkfifo lines; echo 'echo piped' > lines & etch --nodes 1 -f job")
+    #expect(output.status == 0 && output.text == "OK\npiped\n", "\(output)")
+  }
+
+  @Test(arguments: ["FILE=a.db", "FILE=$(date)", "export FILE=a.db", "let FILE=a.db", "for FILE in a b; do"])
+  func oneMistakeGivesOneError(assignment: String) async throws {
+    let errors = try await run("\(assignment)\nsnapshot save $FILE\necho $FILE", as: "etch --check -f job").errorText
+    #expect(errors.matches(of: /(?m)^job:\d+/).map(\.0) == ["job:2"], "\(errors)")
+  }
+
+  @Test(
+    "A line that may be a password is not quoted",
+    arguments: ["login root\nRootPw777", "login root\nRootPw777 two", "echo a\nRootPw777", "echo a\nRootPw777=="],
+    ["--nodes 1", "--check", "--nodes 1 --dry-run", "--nodes 1 --keep-going --echo"])
+  func possiblePassword(lines: String, flags: String) async throws {
+    let output = try await run(lines, as: "etch \(flags) -f job")
+    #expect(output.errorText.contains("job:3:1: ") && !output.errorText.contains("RootPw"), "\(output)")
   }
 
   @Test func keepGoingStillRunsTheOtherLines() async throws {

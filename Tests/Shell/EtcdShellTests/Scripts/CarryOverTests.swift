@@ -61,7 +61,7 @@ struct CarryOverTests {
     ])
   func refusedEverywhere(line: String, remedy: String) async throws {
     let errors = try await run(line, in: .script).outcome.errors
-    #expect(errors.contains(remedy) && !errors.contains("write it like this"), "\(errors)")
+    #expect(errors.contains(remedy), "\(errors)")
   }
 
   @Test(
@@ -85,17 +85,7 @@ struct CarryOverTests {
       let line = makeLine(using: &random)
       let typed = try await run(line, in: .prompt).keys
       let (outcome, keys) = try await run(line, in: .script)
-      let offered = outcome.errors.matches(of: /\n  run: ((?:.*\\\n)*.*)/).map(\.1).joined(separator: "\n")
-      if outcome.errors.contains("write it like this") {
-        counts["offered", default: 0] += 1
-        #expect(keys == untouched, "\(line)")
-        let retry = try await run(offered, in: .script)
-        // The prompt's user agrees to every question, but a script must refuse.
-        let needsAnswer = retry.outcome.status != 0 && retry.outcome.errors.contains("use `put --yes`")
-        // Each offered line is a line of a script, which may refuse a wildcard or a document.
-        let isRefused = retry.outcome.errors.contains(/takes wildcards|no key is named|there is no variable/)
-        #expect(retry.keys == typed || needsAnswer || isRefused, "\(line)\n\(offered)")
-      } else if keys == typed {
+      if keys == typed {
         counts[keys == untouched ? "no change" : "same change", default: 0] += 1
       } else {
         counts["refused", default: 0] += 1
@@ -103,6 +93,6 @@ struct CarryOverTests {
       }
     }
     print("lines as scripts: \(counts)")
-    #expect(counts["same change"] != nil && counts["offered"] != nil, "\(counts)")
+    #expect(counts["same change"] != nil && counts["refused"] != nil, "\(counts)")
   }
 }

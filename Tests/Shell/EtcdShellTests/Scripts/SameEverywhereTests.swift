@@ -13,14 +13,17 @@ import Testing
 struct SameEverywhereTests {
   private static let secret = "Hunter2Xy"
 
-  private static let sources = ["get /k", "get /k --print-value-only", "get /missing", "!echo 'a>b;c'", "put /n 1 < setup.etch"]
+  private static let sources = [
+    "get /k", "get /k --print-value-only", "get /missing", "!echo 'a>b;c'", "put /n 1 < setup.etch",
+  ]
   private static let programs = [
-    "tr -d '>'", "cut -d';' -f1", "grep -E 'a|x'", "sed 's/a/$v  \"q\"/'", "sed \"s/a/$v/\"", "sed 's/a/password=\(secret)/'",
+    "tr -d '>'", "cut -d';' -f1", "grep -E 'a|x'", "sed 's/a/$v  \"q\"/'", "sed \"s/a/$v/\"",
+    "sed 's/a/password=\(secret)/'",
   ]
   private static let endings = ["", "", "put /out", "put /db/password", "put /out 1", "tee out.txt"]
   private static let commands = [
     "put /db/password \(secret)", "put /out {\"a\": \"$v\"}", "user add joe:\(secret)", "put /out $(date)", "$c /k",
-    "del /k && del /n", "get /k > out.txt", "put /out 1;", "get /k --prefx", "del --prefix /$empty",
+    "del /k && del /n", "get /k >> out.txt", "put /out 1;", "get /k --prefx", "del --prefix /$empty",
   ]
 
   private static func line(_ random: inout SeededGenerator) -> String {
@@ -84,7 +87,8 @@ struct SameEverywhereTests {
     "The secret in a pipeline or a loop is hidden, with or without spaces",
     arguments: [
       "ls /one | sort|each t put $t/password \(secret)", "!echo joe|each u user add $u:\(secret)",
-      "get /k | sed 's/a/password=\(secret)/' | put /k", "ls /one | each k get $k | sed 's/1/password=\(secret)/'|put $k",
+      "get /k | sed 's/a/password=\(secret)/' | put /k",
+      "ls /one | each k get $k | sed 's/1/password=\(secret)/'|put $k",
       "!echo \(secret) | put /db/password", "alias c get /k | env\nc DB_PASSWORD=\(secret) true",
     ])
   func secrets(lines: String) async throws {

@@ -88,7 +88,7 @@ struct ScriptMistakeTests {
     Mistake("echo a > b", "quote it", repair: "echo a '>' b"),
     Mistake("put /k >", "quote it", repair: "put /k '>'", "/k=>"),
     Mistake("put /k &&", "quote it", repair: "put /k '&&'", "/k=&&"),
-    Mistake("echo done && put /k 1", "run: put /k 1", repair: "echo done\nput /k 1", "/k=1"),
+    Mistake("echo done && put /k 1", "each command on its own line", repair: "echo done\nput /k 1", "/k=1"),
     Mistake("lock /l -- true && false", "sh -c", repair: "lock /l -- sh -c 'true && true'"),
     Mistake("lock /l -- true x; put /k 1", "own line", repair: "lock /l -- true x\nput /k 1", "/k=1"),
     Mistake("lock /l -- true > out.txt", "sh -c", repair: "lock /l -- sh -c 'true > /dev/null'"),

@@ -21,7 +21,9 @@ import tempfile
 from grammar import FILES, KEYS, RESPELLED, VARIABLES, Grammar
 
 EVERYTHING = {"key": "AA==", "range_end": "AA=="}
-NOTES = ["this is etch's own", "`export` sets only", "a separate shell", "`||` does not apply", "Bash would store"]
+NOTES = ["this is etch's own", "`export` sets only", "a separate shell"]
+# etch stores unquoted JSON and variables whole, where Bash would split them or remove their quotes.
+WHOLE_PARTS = [VARIABLES[name].encode() for name in ("TWO", "STAR", "QUOTE", "LEASED")]
 # etcdctl 3.5 announces this on stderr for `del KEY END`, so `2>&1` puts it into a file. It doesn't apply to etch.
 RANGE_NOTICE = b"In etcd v3.6, the operation will be suspended for a few seconds to provide the user time to verify range.\n"
 VARIABLE_FLAGS = [f"-v{name}" for name in VARIABLES]
@@ -103,6 +105,9 @@ class Stage:
             return "refused"
         if any(note in result.errors for note in NOTES):
             return "noted"
+        own_values = {value for value, _ in result.state["keys"].values()} - {value for value, _ in bash.state["keys"].values()}
+        if any(value.startswith((b"{", b"[")) or any(part in value for part in WHOLE_PARTS) for value in own_values):
+            return "stored whole"
         has_flag_as_value = any(value.startswith(b"-") for value, _ in result.state["keys"].values())
         if re.search(r"unexpected token `[()]'", bash.errors) or (has_flag_as_value and re.search("unknown .*flag", bash.errors)):
             return "invalid in Bash"
@@ -127,31 +132,13 @@ def against_bash(stage, options, generator, counts):
 
 
 def against_previous(stage, options, _, counts):
-    """Yields the differences from the previous release, except where that release disagreed with Bash or failed."""
-    bash = stage.run_bash()
+    """Yields the differences from the previous release."""
     for flags in [], ["--strict"], ["--warnings-as-errors"], ["--strict", "--warnings-as-errors"]:
         old, new = [stage.run([etch, *flags, *VARIABLE_FLAGS, "-f", stage.script]) for etch in (options.previous, options.etch)]
-        was_wrong = visible(old) != visible(bash) and stage.verdict(old, bash) != "refused"
         if visible(new) == visible(old):
             counts["same"] += 1
-        elif visible(new) == visible(bash):
-            counts["now agrees with Bash"] += 1
-        elif was_wrong and stage.verdict(new, bash) in ("refused", "noted"):
-            counts["was wrong, and is now refused or noted"] += 1
-        elif old.status != 0 and stage.verdict(new, bash) in ("noted", "invalid in Bash"):
-            counts["was refused, and now runs"] += 1
-        elif stage.verdict(old, bash) == stage.verdict(new, bash) == "refused" and refused_line(old) < refused_line(new):
-            counts["is refused for a later line"] += 1
-        elif stage.verdict(old, bash) == stage.verdict(new, bash) == "refused" and refused_line(old) == refused_line(new):
-            counts["is refused for the same line"] += 1
-        elif old.status != 0 and stage.verdict(new, bash) == "refused":
-            counts["failed, and is now refused for an earlier line"] += 1
         else:
-            yield f"differs with {flags}\nBash: {bash}\nold: {old}\nnew: {new}"
-
-
-def refused_line(result):
-    return max(map(int, re.findall(r"^\S+script\.sh:(\d+):", result.errors, re.MULTILINE)), default=0)
+            yield f"differs with {flags}\nold: {old}\nnew: {new}"
 
 
 def visible(result):
