@@ -108,6 +108,9 @@ public struct ShellError: Error, Sendable, Equatable {
   /// Every message that a user or a script may have seen for this error.
   public var wordings: [String] { [message, ownMessage].compactMap(\.self) + otherWordings }
 
+  /// True if the error is at this word, or has no position.
+  package func mayBeAt(_ word: Word) -> Bool { line == nil || (line == word.line && column == word.column) }
+
   /// The message with its explanation.
   public func text(formatter: SuggestedCommand.Formatter = \.promptLine) -> String {
     var text = message

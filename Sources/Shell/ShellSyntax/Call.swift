@@ -118,6 +118,9 @@ struct StrayOperator: Sendable {
 package struct Consumer: Sendable {
   package enum Kind: String, Sendable { case each, put }
 
+  /// A valid line has at most an `each` and then a `put`.
+  package static let limitPerLine = 2
+
   package let kind: Kind
   /// The statement from the keyword on.
   package let statement: Statement

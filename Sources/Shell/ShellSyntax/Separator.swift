@@ -34,7 +34,8 @@ package struct Separator: Sendable {
         etch has no `||`: a script stops at its first error; for a conditional write, use `txn if`, and to accept a \
         missing key or an existing name, add --missing-ok or --exists-ok; \(quoting)
         """
-    case .and: return "write each command on its own line, and run the script without --keep-going; \(quoting)"
+    case .and:
+      return "write each command on its own line; with `:set keep-going off`, an error stops a script; \(quoting)"
     case .background, .semicolon: return "write each command on its own line; \(quoting)"
     }
   }

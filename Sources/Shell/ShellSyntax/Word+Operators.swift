@@ -12,6 +12,9 @@ extension Word {
     return Operator(rawValue: text)
   }
 
+  /// True for a word such as `/a|jq`, whose `|` a Unix shell would take for a pipe.
+  package var hasUnquotedPipe: Bool { origin == .bare && bytes.contains(UInt8(ascii: "|")) }
+
   /// True if the last character is a semicolon outside quotes.
   var endsInSemicolon: Bool { endsBare && bytes.last == UInt8(ascii: ";") }
 

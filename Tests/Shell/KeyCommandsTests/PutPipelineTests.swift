@@ -136,7 +136,7 @@ struct PutPipelineTests {
     let folder = TemporaryFolder()
     try folder.write("#!/bin/sh\necho \"$1\" $(cat)\n", to: "put")
     let output = try await folder.bash(
-      "chmod +x put; PATH=$PATH:$PWD etch --nodes 1 -c 'put /a 1' -c 'get /a | put x' -c 'etcdctl get x | put y' -c 'get y | env put z'"
+      "chmod +x put; PATH=$PATH:$PWD etch --nodes 1 -c 'put /a 1' -c 'get /a | put x' -c 'etch get x | put y' -c 'get y | env put z'"
     )
     #expect(output.status == 0 && output.text == "OK\nOK\nOK\nz 1\n", "\(output)")
   }

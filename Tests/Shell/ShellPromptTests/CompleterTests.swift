@@ -55,6 +55,7 @@ struct CompleterTests {
       ("get a # to", []),
       ("bogus to", []),
       ("put a to", []), ("get -- to", ["top"]), ("exit ", []), ("put a <<EOF\nto", []), ("get a\nget to", ["top"]),
+      ("ls | each k get to", ["top"]), ("alias x ls | each k get to", ["top"]), ("echo a; get a | put to", ["top"]),
     ])
   func words(_ line: String, _ expected: [String]) async {
     let found = await Tab.insertions(line)

@@ -17,4 +17,10 @@ struct HinterTests {
       #expect(hinter.hint(typed) ?? "" == expected, "typed: \(typed)")
     }
   }
+
+  @Test func pipedPutTakesNoValue() {
+    let hinter = Hinter(translator: Translator(table: .standard))
+    #expect(hinter.hint("get /a | put /b ") == nil)
+    #expect(hinter.hint("ls | each k put /b ")?.contains("value") == true)
+  }
 }

@@ -81,7 +81,8 @@ struct PromptInterpreterTests {
       ("delete k", "`del KEY` instead of `delete KEY`"), ("cp k{,.bak}", "braces"), ("redo", "revert KEY"),
       ("wal dump data", "--replay DATA-DIR"), ("drain m1", "move-leader"),
       ("undo --list", "undo --dry-run"), ("find /tmp -name 'lock*' -delete", "rm /tmp/lock*"),
-      ("keys | xargs -n 1 del", "| each NAME del"),
+      ("keys | xargs -n 1 del", "| each NAME del"), ("cat k|jq .a", "add spaces around the |"),
+      ("get k| jq .a", "add spaces around the |"),
       ("put b 2 && get k > /dev/null && del k", "on its own line"), ("get k | cat;ls", "write `env ls`"),
     ])
   func explanations(line: String, answer: String) async throws {

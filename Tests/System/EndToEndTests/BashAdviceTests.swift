@@ -13,10 +13,11 @@ struct BashAdviceTests {
   }
 
   @Test(
-    "A conditional command is never sent to a line of its own",
+    "The remedy for a conditional command keeps its condition",
     arguments: [
-      ("get /flag || put /flag default", "txn if version(KEY) = 0 then put"), ("get /flag ||", "--missing-ok"),
-      ("role add app || true", "--exists-ok"), ("put /a 1 && put /b 1 || put /c 1", "--keep-going"),
+      ("get /flag || put /flag default", "txn if"), ("get /flag ||", "--missing-ok"),
+      ("role add app || true", "--exists-ok"), ("put /a 1 && put /b 1 || put /c 1", "txn if"),
+      ("get /a | grep -q 1 || { echo no; del /a; }", "txn if"),
       (":set keep-going on\nget /a | cat | put /a && del /b", ":set keep-going off"),
       ("watch /a -- true && put /b 1", "sh -c"),
       (":set keep-going on\nget /a > out &&\ndel /a", ":set keep-going off"),
@@ -25,14 +26,15 @@ struct BashAdviceTests {
     ])
   func conditional(script: String, expected: String) async throws {
     let errors = try await errors(of: script)
-    #expect(
-      errors.contains(expected) && !errors.contains("write each command") && !errors.contains("run:"), "\(errors)")
+    #expect(errors.contains(expected) && !errors.contains("run:"), "\(errors)")
+    if script.contains("||") { #expect(!errors.contains("own line"), "\(errors)") }
   }
 
   @Test(
     "In a shell script, a local command is not turned into one for keys",
     arguments: [
       "rm -rf /app/config", "rm /app/a /app/b", "mkdir -p /app", "cp -f /a /b", "touch /app/ready", "cat /app/a",
+      "rm -rf work && mkdir work", "rm -rf work > /dev/null", "time rm -rf work",
     ])
   func local(line: String) async throws {
     let runs = [
@@ -51,10 +53,12 @@ struct BashAdviceTests {
   @Test(
     "The remedy for a first draft leads to the command that was meant",
     arguments: [
-      ("put /a/k 1\nput /b/k 2\ndiff /a/ /b/", ":set patterns on"), ("assert /k == x", "value(/app/port) = "),
+      ("assert /k == x", "value(/app/port) = "),
       ("wait /ready", "assert 'version(KEY) > 0' --within"), ("rm -rf /app", "put ! before it"),
-      ("rm -rf /app", "run: rm -r /app"), ("put /a 1\nget /a | put /b 1", "without a value"),
-      ("put /a 1\nget /a | cat|put /b", "end the line with"),
+      ("rm -r /a /b", "one `rm` line for each key"), ("put /a 1\nget /a | put /b 1", "without a value"),
+      ("export /a | cat | import -", "`import FILE`"), ("ls | (each k get $k)", "outside parentheses"),
+      ("!cd missing && cat f | put /a", "`!(A && B) | put"),
+      ("put /a 1\netcdctl get /a | tail -n +2 | put /a", "remove `etcdctl`"),
     ])
   func firstDraft(script: String, expected: String) async throws {
     #expect(try await errors(of: script).contains(expected))

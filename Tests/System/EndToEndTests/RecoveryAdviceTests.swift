@@ -12,7 +12,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("history /app/a", "run: log /app/a"), ("snapshot get a", "--from-snapshot FILE"), ("snapshot diff", "--with FILE"),
+    ("history /app/a", "`log KEY`"), ("snapshot get a", "--from-snapshot FILE"), ("snapshot diff", "--with FILE"),
     ("snapshot restore backup.db --rev 3", "--until"),
   ])
   func guesses(line: String, advice: String) async throws {

@@ -186,7 +186,7 @@ struct SecretPreviewTests {
     defer { server.kill() }
     let output = try await folder.bash(
       "echo rootpw | ETCDCTL_PASSWORD=rootpw etch --endpoints \(server.clientURL) --user root --echo 2>&1")
-    #expect(output.text.contains("unknown command") && !output.text.contains("rootpw"), "\(output)")
+    #expect(output.text.contains("may be a password") && !output.text.contains("rootpw"), "\(output)")
   }
 
   @Test(

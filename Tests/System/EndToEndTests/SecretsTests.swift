@@ -100,7 +100,7 @@ import Testing
       ("login joe take", #"login does not take the extra argument "***""#),
       ("login joe:x && get a", #"does not take the extra argument "&&""#),
       ("user add joe —no-password", "—no-password"), ("127.0.0.1:1", "127.0.0.1:1"),
-      ("user grant-role joe system:admin;", "system:admin;"), ("version /secrets/id=7", "/secrets/id=7"),
+      ("user grant-role joe reader system:admin", "system:admin"), ("version /secrets/id=7", "/secrets/id=7"),
     ])
   func otherWords(line: String, kept: String) async throws {
     #expect(try await etch("-c", line, environment: .defaultTimeouts).errorText.contains(kept))

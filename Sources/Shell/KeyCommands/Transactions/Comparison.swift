@@ -67,7 +67,8 @@ package struct Comparison {
       !takesNumbers || (Quantity(rawValue: typed.target) == nil && typed.target != "cluster")
     else { return }
     do throws(ShellError) {
-      _ = try compare(typed.target, typed.key, "=", Array("1".utf8), in: typed.line)
+      // The rest is not quoted, because a check only makes up the values of the variables.
+      _ = try compare(typed.target, typed.key, "=", Array("1".utf8), in: "\(typed.target)(…)")
     } catch {
       throw ShellError(error.message, remedy: error.remedy, at: first)
     }

@@ -1,4 +1,5 @@
 import ShellCore
+import ShellLanguage
 
 /// Lets the check of a script find a malformed `assert` or one-line `txn`, whatever its variables hold.
 struct ComparisonForms: CommandOptions {
@@ -7,9 +8,15 @@ struct ComparisonForms: CommandOptions {
     let isAssertion = arguments.command.syntax == .comparisons
     let takesCommand = arguments.command.flags.filter { $0.role == .command }.contains(where: arguments.flags.isGiven)
     guard let first = words.first, first.origin != .hereDocument, !takesCommand else { return }
-    let comparisons =
-      isAssertion
-      ? try OneLineTransaction.comparisons(in: words[...], after: first) : try OneLineTransaction(words).comparisons
+    let comparisons: [ArraySlice<Word>]
+    do throws(ShellError) {
+      comparisons =
+        isAssertion
+        ? try OneLineTransaction.comparisons(in: words[...], after: first) : try OneLineTransaction(words).comparisons
+    } catch {
+      if words.contains(where: { !$0.valueParts.isEmpty && error.mayBeAt($0) }) { return }
+      throw error
+    }
     for words in comparisons { try Comparison.checkForm(of: words, takesNumbers: isAssertion) }
   }
 }

@@ -23,10 +23,16 @@ struct Placeholders {
 
   func contains(_ word: Word) -> Bool { words.contains { $0.hasPosition(of: word) } }
 
+  /// True if one of the words is in the name of a file that the command writes.
+  func nameOutput(of parsed: CommandTable.Parsed) -> Bool {
+    let redirected = line.call.commands.flatMap { $0.redirections.output?.words ?? [] }
+    return (redirected + (parsed.effects.contains(.writesFiles) ? parsed.files : [])).contains(where: contains)
+  }
+
   /// True for an error at one of the words, or without a position, unless it would occur with any values.
   func mayCause(_ error: ShellError) -> Bool {
     !line.failsForAnyValues(with: error)
-      && words.contains { error.line == nil || ($0.line == error.line && $0.column == error.column) }
+      && words.contains(where: error.mayBeAt)
   }
 }
 

@@ -17,6 +17,9 @@ extension ScriptCheck {
     var mayFail = false
   }
 
+  /// An error that no placeholder has caused, even if it is at a word that has one.
+  struct CertainError: Error { let error: any Error }
+
   /// Throws the line's first mistake, unless a placeholder may be its cause.
   func check(_ line: Line, at place: Place) async throws {
     let placeholders = Placeholders(in: line, session.variables)
@@ -34,7 +37,7 @@ extension ScriptCheck {
 
   private func check(_ parsed: CommandTable.Parsed, of line: Line, hasPlaceholders: Bool, at place: Place) async throws
   {
-    defer { record(parsed, hasPlaceholders: hasPlaceholders, isPasted: place.isPasted) }
+    defer { record(parsed, of: line, hasPlaceholders: hasPlaceholders, isPasted: place.isPasted) }
     try Guards(of: session).checkForm(of: parsed, isCaptured: place.isCaptured)
     guard parsed.command.syntax != .quotation, var inner = parsed.inner else {
       return try await checkInnermost(parsed, of: line, hasPlaceholders: hasPlaceholders, at: place)
@@ -71,6 +74,9 @@ extension ScriptCheck {
       let isNameKnown = !hasPlaceholders || !Placeholders(in: line, session.variables).contains(parsed.words[0])
       return try await follow(sourcing: parsed.words[0], isNameKnown: isNameKnown, at: place)
     }
+    if hasPlaceholders, parsed.hasComparisons, !(isAutomatic && place.mayFail) {
+      do { try invocation(of: parsed).checkOptions() } catch { throw CertainError(error: error) }
+    }
     if !isAutomatic, !isFileUnknown, canRehearse(parsed) {
       return try await rehearse(parsed, isCaptured: place.isCaptured, hasData: !line.statement.hasGluedComment)
     }
@@ -86,9 +92,8 @@ extension ScriptCheck {
     let invocation = invocation(of: parsed)
     if isAutomatic {
       if place.mayFail { return }
-      // The options of these commands judge only what was typed. Others may depend on a value or on the directory.
-      if [.comparisons, .requests].contains(parsed.command.syntax) { return try invocation.checkOptions() }
       if hasPlaceholders { return }
+      if parsed.hasComparisons { return try invocation.checkOptions() }
     } else {
       try invocation.checkFormat()
     }
@@ -109,6 +114,8 @@ extension ScriptCheck {
     guard isNameKnown, !isAutomatic || !(mayChange || place.mayFail || session.isSpecialFile(sourcing: file)) else {
       return forecast.isLost = true
     }
+    // A recursion through `each` ends when there are no more items.
+    if forecast.loopDepth > 0, openFiles.contains(resolvedPath(session.path(sourcing: file))) { return }
     let reader: ScriptReader
     do {
       reader = try session.reader(sourcing: file)
@@ -119,4 +126,9 @@ extension ScriptCheck {
     await reader.lookForClientLines(session.table)
     await walk(reader)
   }
+}
+
+extension CommandTable.Parsed {
+  /// The options of these commands judge only what was typed. Others may depend on a value or on the directory.
+  fileprivate var hasComparisons: Bool { [.comparisons, .requests].contains(command.syntax) }
 }

@@ -16,7 +16,7 @@ struct Forecast {
   var loopDepth = 0
   /// True if the names of the files that the script writes are not known, or are too many to keep.
   var mayWriteAnyFile = false
-  /// True after a command that writes a folder, or that waits while another process may create a file.
+  /// True after a command that writes files, whose names may be computed, or that waits while another process may create a file.
   var mayHaveNewFiles = false
 }
 
@@ -29,7 +29,7 @@ extension ScriptCheck {
   }
 
   /// Records what a command and its redirection may do to files and to the connection.
-  func record(_ parsed: CommandTable.Parsed, hasPlaceholders: Bool, isPasted: Bool) {
+  func record(_ parsed: CommandTable.Parsed, of line: Line, hasPlaceholders: Bool, isPasted: Bool) {
     let effects = parsed.effects
     let command = parsed.command
     let keepsConnection = isPasted || effects.writes || effects.contains(.configures) || command.name == "echo"
@@ -37,10 +37,14 @@ extension ScriptCheck {
       forecast.isConnectionKnown = false
     }
     let waits = command.name == "sleep" || command.syntax == .comparisons || command.syntax == .wrapper
-    if waits || !effects.isDisjoint(with: [.waits, .keepsRunning, .writesFiles]) { forecast.mayHaveNewFiles = true }
+    if waits || !parsed.allEffects.isDisjoint(with: [.waits, .keepsRunning, .writesFiles]) {
+      forecast.mayHaveNewFiles = true
+    }
     guard !forecast.mayWriteAnyFile else { return }
     session.script.skippedSteps.add(parsed, session.variables)
-    let hasUnknownName = hasPlaceholders && parsed.allEffects.contains(.writesFiles)
+    // `--check` would rather report a file that the script might write than miss every later mistake in a file.
+    let hasUnknownName =
+      isAutomatic && hasPlaceholders && Placeholders(in: line, session.variables).nameOutput(of: parsed)
     forecast.mayWriteAnyFile = hasUnknownName || session.script.skippedSteps.fileCount > Self.writtenFileLimit
   }
 

@@ -16,6 +16,8 @@ package final class ScriptCheck {
   let etcd = CallRecorder(imitating: nil, limit: 1)
   private let console: Console
   var forecast = Forecast()
+  /// The resolved paths of the files that are being walked.
+  private(set) var openFiles: [String] = []
   /// False while the script's first statement is checked, which no line precedes.
   private var hasEarlierLines = false
   private var status = ExitStatus.success
@@ -70,21 +72,25 @@ package final class ScriptCheck {
     var runbook = Runbook(in: session, for: original)  // Checks lines that were pasted from a shell script.
     reader.use(session.systemLineRule)
     session.push(isAutomatic ? session.input(of: reader) : CheckInput(script: session.input(of: reader)))
-    defer { session.pop() }
+    openFiles.append(resolvedPath(original.name))
+    defer {
+      session.pop()
+      openFiles.removeLast()
+    }
     // With `keep-going`, the real run gets past any error.
     while !isAutomatic || !(forecast.isLost || Task.isCancelled || session.settings.keepsGoing) {
       var current: (line: Line, kind: LineKind)?
       var lastInputLine = 0
       do {
         guard let statement = try await reader.nextStatement() else { return }
-        if !isAutomatic || !isValidPlainWrite(statement) {
+        if !isAutomatic || runbook.mayPrecedePassword || !isValidPlainWrite(statement) {
           let (line, kind) = runbook.read(statement)
           current = (line, kind)
           lastInputLine = reader.lineNumber
           try await check(line, of: kind, &runbook, readBy: reader)
         }
         hasEarlierLines = true
-        if isAutomatic { reader.takeBufferedLines(Self.isSimplePut) }
+        if isAutomatic, !runbook.mayPrecedePassword { reader.takeBufferedLines(Self.isSimplePut) }
       } catch {
         if isAutomatic, forecast.mayBeInInputLines { continue }  // The real run might get past this line.
         let error = ShellError(any: current?.line.masked(error, in: session) ?? error)
@@ -111,7 +117,11 @@ package final class ScriptCheck {
       return forecast.isLost = true
     }
     guard try await runbook.admit(line, of: kind) else { return }
-    try await check(line, at: Place(reader: reader, isPasted: kind.pasted != nil))
+    do {
+      try await check(line, at: Place(reader: reader, isPasted: kind.pasted != nil))
+    } catch let certain as CertainError {
+      throw certain.error
+    }
   }
 
   private func report(_ error: ShellError, in statement: Statement?, of reader: ScriptReader, isEtcdctlLine: Bool) {

@@ -64,6 +64,12 @@ extension Runbook {
       hasClientLines = true
       // A pipe can't be read ahead, so only this line shows that the earlier one was meant for Bash.
       if let refusal = pendingRefusal.take() { throw refusal }
+      if pasted.isForEtcdctl, let consumer = line.call.consumer, consumer.kind == .put {
+        throw ShellError.badArguments(
+          "`| put` cannot follow `etcdctl`, which prints more than the value",
+          remedy: "remove `etcdctl` and its connection flags; the programs then get only the value, without the key",
+          at: consumer.statement.words.first)
+      }
       if let tail = PastedTail(of: line.statement), let message = caveat(about: tail, of: pasted, line) {
         try session.notePossibleMistake(Warning(message, remedy: generalRemedy, at: tail.sign, repetition: .once))
       }
@@ -121,17 +127,19 @@ extension Runbook {
 
   /// The error of a line such as `rm -rf work`, whose own remedy would lead to keys although it may be about local files.
   private func errorWithSystemMeaning(of line: Line) -> ShellError? {
-    let words = line.statement.words
-    let name = words[0].text
     guard var error = line.usageError, line.mistake == nil, !line.failsForAnyValues(with: error) else { return nil }
+    let words = Array(line.statement.words.drop { $0.text == "time" })
+    guard let name = words.first?.text else { return nil }
     if name == "set", words.dropFirst().first?.looksLikeFlag == true {  // As in `set -euo pipefail`.
       return CommandSpelling.advice(for: words).map(error.advising)
     }
+    let mayMeanProgram =
+      !session.table.beginsCommand(name) || (isShellScript && Self.conflictingCommands.contains(name))
     // After a `!`, the system shell would also run any etch command that follows a separator.
-    let mayMeanFiles = Self.fileCommands.contains(name) || (isShellScript && Self.conflictingCommands.contains(name))
-    guard mayMeanFiles || !session.table.beginsCommand(name), words.count > 1,
+    let isOneCommand = Separator(among: words) == nil && line.call.hasOnlyArguments
+    guard Self.fileCommands.contains(name) || (mayMeanProgram && isOneCommand), words.count > 1,
       !SystemLine.stateBuiltins.contains(name), session.variables.findsProgram(name),
-      Separator(among: words) == nil, line.call.hasOnlyArguments
+      error.remedy?.contains("put ! before") != true
     else { return nil }
     let ownWay = error.remedy.map { "; otherwise, \($0)" } ?? ""
     error.remedy = "to run the system's `\(name)`, put ! before it\(ownWay)"
@@ -165,8 +173,12 @@ extension Line {
   /// The error that a script gets for the line's words. Only the prompt accepts several names, as in `rm a b`.
   fileprivate var usageError: ShellError? {
     switch command {
-    case .failure(let error): error
-    case .success(let parsed): parsed.words.count > parsed.command.maximumWords ? parsed.tooManyArguments() : nil
+    case .failure(let error): return error
+    case .success(let parsed):
+      guard parsed.words.count > parsed.command.maximumWords else { return nil }
+      var error = parsed.tooManyArguments()
+      error.remedy = error.remedy ?? "write one `\(parsed.command.name)` line for each key or directory"
+      return error
     }
   }
 }

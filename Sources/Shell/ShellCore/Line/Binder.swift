@@ -146,7 +146,7 @@ struct Binder {
         "`put` takes its value from the pipe, so it must have only a key and flags",
         remedy: "end the line with ` | put KEY`, without a value", at: put.words.last)
     }
-    guard source.command.runsSystemLine || source.effects == .readsKeys else {
+    guard source.command.runsSystemLine || source.command.effects == .readsKeys else {
       throw .badArguments(
         "`put` cannot store the output of `\(source.command.name)`, but only that of a read or a program",
         remedy: "store the result with `let NAME = COMMAND`, and then run `put KEY $NAME`", at: simple.words[0])

@@ -75,7 +75,7 @@ package struct Line: Sendable {
     var line = self
     line.command = command.map { parsed in
       var parsed = parsed
-      let hasPut = parsed.layers.contains(where: \.storesPipeline)  // Only etch has `| put KEY`.
+      let hasPut = call.consumer?.kind == .put  // Only etch has `| put KEY`.
       parsed.context = LineContext(asEtcdctl && !hasPut ? .etcdctlInBash : .etchInBash)
       return parsed
     }

@@ -42,7 +42,7 @@ package struct SkippedSteps: Sendable {
 
 extension CommandTable.Parsed {
   /// The files that the command names, as words and in flags.
-  var files: [Word] {
+  package var files: [Word] {
     let inArguments = zip(command.parameters, words).compactMap { parameter, word in
       parameter.kind == .file ? word : nil
     }

@@ -91,10 +91,17 @@ package struct SecretFinder {
     return parts.indices.map { index in
       let part = parts[index]
       let words = part.words
-      var found = finder.secrets(in: words)
       let next = parts[(index + 1)...].first?.leadingWords ?? []
+      var found = finder.secrets(in: words, pipedTo: next)
       switch part.consumer {
-      case .each:  // The items are judged by the words that select them, as in `find password`.
+      case .each:
+        // `!echo x | each p put /db/password $p`
+        if part.command.command?.runsSystemLine == true, let line = words.last.map({ Item($0, at: words.count - 1) }),
+          finder.holdsSecret(inSystemLine: line, pipedTo: next)
+        {
+          found += line.secret()
+        }
+        // The items are judged by the words that select them, as in `find password`.
         if next.count > 1, let selector = words.dropFirst().first(where: { Secrets.isSecretName($0.bytes) }) {
           finder.variables.setParameter(selector.bytes, as: next[1].text)
         }
@@ -128,25 +135,27 @@ package struct SecretFinder {
   }
 
   /// Searches words that have no tree, such as a program's arguments, or one part of a tree.
-  package func secrets(in words: [Word]) -> [Secret] {
-    let items = words.enumerated().map { index, word in Item(word, at: index) }
+  ///
+  /// - Parameter consumer: the `put` or `each` that takes their output, and whose key may tell that it is secret.
+  package func secrets(in words: [Word], pipedTo consumer: [Word] = []) -> [Secret] {
+    let all = words.enumerated().map { index, word in Item(word, at: index) } + consumer.map { Item($0, at: nil) }
+    let items = all[..<words.count]
     if let first = items.first, first.text == loginPassword, !table.beginsCommand(first.text) { return first.secret() }
     // In a transaction, `>` and `;` mean something else.
     if items.contains(where: { [.requests, .comparisons].contains(table[$0.text]?.syntax) }) {
-      return secrets(inCommand: items[...], before: [])
+      return secrets(inCommand: items, before: [])
     }
     // Split `put /db/password a; b` only if `b` is a command or client, as the separator may be part of the value.
     let commands = words.possibleCommands { index, start in
-      guard table[items[start].text]?.parameters.last?.kind == .value, let next = items[(index + 1)...].first else {
-        return false
-      }
+      let takesValue = items[start...index].contains { table[$0.text]?.parameters.last?.kind == .value }
+      guard takesValue, let next = items[(index + 1)...].first else { return false }
       return !table.beginsCommand(next.text) && !next.isClientName
     }
     return commands.flatMap { range, followsOperator in
       var finder = self
       // A pipe or redirection is followed by a program or file, and not by a mistyped etch command.
       if followsOperator { finder.suspectsTypos = false }
-      return finder.secrets(inCommand: items[range], before: items[range.upperBound...])
+      return finder.secrets(inCommand: items[range], before: all[range.upperBound...])
     }
   }
 
@@ -214,6 +223,8 @@ package struct SecretFinder {
       return secrets(inSettings: [name]) + literals.flatMap { secretValue($0, named: name.word.bytes) }
         + nested.secrets(inCommand: inner, before: rest)
     }
+    // The name after `each` may also be that of a command or an alias.
+    if command.syntax == .loop { return nested.secrets(inCommand: items.dropFirst(), before: rest) }
     // `alias NAME='COMMAND'`
     if command.syntax == .definition, items.count == 1, let item = items.first, let (name, line) = item.word.assignment
     {
@@ -256,10 +267,11 @@ package struct SecretFinder {
     return secrets(inSettings: items[..<client]) + finder.secrets(inCommand: items[(client + 1)...], before: [])
   }
 
-  private func holdsSecret(inSystemLine item: Item) -> Bool {
+  private func holdsSecret(inSystemLine item: Item, pipedTo consumer: [Word] = []) -> Bool {
     var finder = nested
     finder.suspectsTypos = false
-    return !secretValue(item, named: []).isEmpty || !finder.secrets(in: [Word](roughlySplitting: item.text)).isEmpty
+    let words = [Word](roughlySplitting: item.text)
+    return !secretValue(item, named: []).isEmpty || !finder.secrets(in: words, pipedTo: consumer).isEmpty
   }
 
   /// The words that are neither flags nor their values. An unknown flag in the place of a value, as in `put KEY -x`,

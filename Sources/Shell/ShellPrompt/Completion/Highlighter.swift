@@ -36,8 +36,8 @@ struct Highlighter: Sendable {
 
   /// The style of each byte.
   ///
-  /// - Parameter consumerLimit: how many times to follow `| each` or `| put`. A valid line has at most one of each.
-  private func styles(of text: [UInt8], consumerLimit: Int = 2) -> [String] {
+  /// - Parameter consumerLimit: how many times to follow `| each` or `| put`.
+  private func styles(of text: [UInt8], consumerLimit: Int = Consumer.limitPerLine) -> [String] {
     let continuation: LineContinuation = { [translator] in translator.awaitsNextLine(after: $0) }
     let line = Draft(text, parser, continuation: continuation, until: readsOwnLines)
     var styles = line.places.map { place in
@@ -53,7 +53,8 @@ struct Highlighter: Sendable {
     for statement in line.statements {
       let call = parser.parse(statement)
       if !line.isSystemLineStart(at: statement.words[0].span.lowerBound) { paint(statement, call, in: line, &styles) }
-      guard consumerLimit > 0, let consumer = call.consumer, let (pipe, range) = consumer.place(within: text.count)
+      guard consumerLimit > 0, let consumer = parser.typedConsumer(in: statement, parsedAs: call),
+        let (pipe, range) = consumer.place(within: text.count)
       else { continue }
       // The text from the keyword on is etch's again. After `each`, it has one more variable.
       var translator = translator

@@ -10,7 +10,7 @@ struct Hinter: Sendable {
 
   /// Returns the hint, or nil if no argument is missing. It starts with a space if the cursor is right after a word.
   func hint(_ line: String) -> String? {
-    guard let parsed = TypedLine(line, translator.parser), parsed.quote == nil else { return nil }
+    guard let parsed = TypedLine(line, translator.parser), parsed.quote == nil, !parsed.isPipedPut else { return nil }
     if parsed.words.isEmpty, parsed.typed.isEmpty { return nil }
     // The word at the cursor counts as complete, so the hint starts after it.
     let isInWord = parsed.start < line.utf8.count

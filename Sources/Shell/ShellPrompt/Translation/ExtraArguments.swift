@@ -25,6 +25,10 @@ enum ExtraArguments {
     case "del":
       return Rewrite(words: [Word("rm")] + words.dropFirst(), reason: "`del` takes one key, and `rm` takes several")
     case "get", "cat", "mget":
+      // `cat /a|jq .port` is not about two keys, which the error of `get` explains.
+      if arguments[0].hasUnquotedPipe, arguments.last?.hasUnquotedPipe == false {
+        return Rewrite(words: [Word("get")] + words.dropFirst(), reason: "etch reads a key with `get`")
+      }
       return flags.isEmpty ? transaction(arguments.map { [Word("get"), $0] }) : nil
     case "exists" where flags.isEmpty:
       return transaction(arguments.map { [Word("get"), Word("--keys-only"), $0] })
@@ -38,9 +42,9 @@ enum ExtraArguments {
   static func commandPerName(_ statement: Statement, _ table: CommandTable, _ settings: Settings) -> [Statement] {
     let words = statement.words
     let name = words[0].text
-    guard statement.redirections.isEmpty, !statement.isBackground, settings.aliases[name] == nil else {
-      return [statement]
-    }
+    guard statement.redirections.isEmpty, !statement.isBackground, settings.aliases[name] == nil,
+      !words.contains(where: \.hasUnquotedPipe)
+    else { return [statement] }
     // Prefer separate `get`s to the transaction that `translate` makes, because only they report a missing key.
     if ["get", "cat"].contains(name), translate(words) != nil {
       return words.dropFirst().map { Statement(words: [Word("get"), $0]) }

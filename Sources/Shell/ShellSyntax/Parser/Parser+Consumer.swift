@@ -3,49 +3,59 @@ import SystemShell
 
 // The text after `!` or `|` is the system shell's, up to a `| each` or `| put` in it.
 extension Parser {
+  /// The first `| each` or `| put` that was typed, for colours and completion. It counts even if the command before it
+  /// takes the pipe as text, as a definition does, or is an alias with a pipe of its own.
+  package func typedConsumer(in statement: Statement, parsedAs call: Call) -> Consumer? {
+    if let consumer = call.consumer, consumer.offsets != nil { return consumer }
+    return statement.redirections.isEmpty ? nil : parse(statement.replacingCommand(with: [Word("")])).consumer
+  }
+
   /// Removes the text from `| each` or `| put` on from the command, and parses it.
   func takeConsumer(from command: inout SimpleCommand, _ context: Context) -> Consumer? {
     if let output = command.redirections.output {
       guard output.kind == .pipe else { return nil }
-      let text = Array(output.sign.bytes + output.text.words + output.text.rest)[...].withLineFeeds
+      // The rest has comments and the lines of here-documents, in which `| put` is text.
+      let text = Array(output.sign.bytes + output.text.words)[...].withLineFeeds
       guard let split = Split(text, isAfterCommand: true) else { return nil }
       let programs = split.programs.dropFirst()
       // These words serve only the search for secrets.
       let words = (try? Tokenizer.firstStatement(in: programs, rule: .firstWordOnly)?.words) ?? split.roughPrograms
       command.redirections.output =
         programs.isEmpty ? nil : .init(sign: output.sign, kind: .pipe, text: .init(words: programs), words: words[...])
-      return consumer(at: split, in: text, from: output.sign, ignoring: output.text.rest.count, context)
+      return consumer(at: split, in: text, from: output.sign, followedBy: output.text.rest, context)
     }
     guard command.command?.runsSystemLine == true, command.arguments.count == 1, let line = command.words.last,
       let split = Split(line.bytes[...], isAfterCommand: false)
     else { return nil }
     command.words[command.nameCount].bytes = Array(split.programs)
-    return consumer(at: split, in: line.bytes[...], from: line, ignoring: 0, context)
+    return consumer(at: split, in: line.bytes[...], from: line, followedBy: [], context)
   }
 
   /// - Parameters:
   ///   - origin: the word at which the text begins.
-  ///   - trailingCount: the number of bytes after the statement's last word.
+  ///   - rest: what follows the statement's last word.
   private func consumer(
-    at split: Split, in text: ArraySlice<UInt8>, from origin: Word, ignoring trailingCount: Int, _ context: Context
+    at split: Split, in text: ArraySlice<UInt8>, from origin: Word, followedBy rest: ArraySlice<UInt8>,
+    _ context: Context
   ) -> Consumer {
     let isTyped = !origin.isFromAlias && !origin.span.isEmpty
     let place = isTyped ? origin.place(after: text[..<split.start]) : origin
     var statement = Statement(words: [], line: place.line)
+    let source = text[split.start...] + rest.withLineFeeds
     let call: Call
     do throws(ShellError) {
-      statement = try Tokenizer.firstStatement(in: text[split.start...], at: place, rule: systemLineRule) ?? statement
+      statement = try Tokenizer.firstStatement(in: source, at: place, rule: systemLineRule) ?? statement
       if !isTyped { for index in statement.words.indices { statement.words[index].move(to: origin) } }
       call = parse(statement.words, Context(depth: context.depth + 1))
     } catch {
-      statement.words = [Word](roughlySplitting: String(decoding: text[split.start...], as: UTF8.self))
+      statement.words = [Word](roughlySplitting: String(decoding: source, as: UTF8.self))
       call = .unreadable(statement.words, because: error)
     }
     let offset = origin.span.lowerBound
     return Consumer(
       kind: split.kind, statement: statement, call: call,
       offsets: isTyped ? (offset + split.programs.count, offset + split.start) : nil,
-      length: max(0, text.count - split.start - trailingCount), followsList: split.followsList)
+      length: text.count - split.start, followsList: split.followsList)
   }
 }
 

@@ -56,15 +56,14 @@ extension TextRule {
     let name = consumer.kind.rawValue
     return .badArguments(
       "only a single pipeline can give its output to `\(name)`",
-      remedy: "to take the output of several programs, put them in parentheses, as in `!(A; B) | \(name) …`",
+      remedy: "to take the output of several programs, put them in parentheses, as in `!(A && B) | \(name) …`",
       at: output?.sign ?? site.command.words.last)
   }
 
   /// `get /a | put /b | cat`, `get /a | put /b|cat`
   static func textAfterPut(_ site: Site) -> ShellError? {
     guard let consumer = site.consumer, consumer.kind == .put else { return nil }
-    let hasPipe: (Word) -> Bool = { $0.origin == .bare && $0.bytes.contains(UInt8(ascii: "|")) }
-    guard let word = consumer.statement.words.first(where: { $0.sign != nil || hasPipe($0) }) else { return nil }
+    guard let word = consumer.statement.words.first(where: { $0.sign != nil || $0.hasUnquotedPipe }) else { return nil }
     return .badArguments(
       "a pipe or redirection cannot follow ` | put KEY`",
       remedy: "end the line after the key and its flags; for the system's `put`, write `env put`", at: word)
@@ -131,7 +130,9 @@ extension TextRule {
       if isPiped, filters.contains(name) { continue }
       guard isPiped ? site.parser.grammar.beginsCommand(name) : site.parser.beginsCommand(name) else { continue }
       var advice = "write etch's command on its own line"
-      if command.separator == "||" { advice = "etch has no `||`; for a conditional write, use `txn if`" }
+      if line.commands.contains(where: { $0.separator == "||" }) {
+        advice = "etch has no `||`; for a conditional write, use `txn if`"
+      }
       if isPiped || line.outline.tokens.contains(where: { ["xargs", "while", "for"].contains($0.bareWord) }) {
         advice = Consumer.advice(for: name)
       }
@@ -149,7 +150,12 @@ extension Consumer {
   /// The remedy for an etch command that the system shell would run.
   package static func advice(for name: String) -> String {
     let loop = "to run `\(name)` for each item, end the line with ` | each NAME \(name) …`"
-    return name == "put" || name == "set" ? "to store the output, end the line with ` | put KEY`; \(loop)" : loop
+    return switch name {
+    case "put", "set": "to store the output, end the line with ` | put KEY`; \(loop)"
+    case "import": "end the pipeline with `> FILE`, and then run `import FILE`"
+    case "each": "write ` | each NAME COMMAND` after a single pipeline, outside parentheses"
+    default: loop
+    }
   }
 }
 

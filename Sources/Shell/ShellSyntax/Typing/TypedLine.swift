@@ -30,8 +30,8 @@ package struct TypedLine: Sendable {
   /// True if the rest of the word closes that quote.
   package private(set) var closesQuote = false
 
-  /// A valid line has at most an `each` and then a `put`.
-  private static let consumerLimit = 3
+  /// True if the words are those of a `| put`, which takes no value.
+  package let isPipedPut: Bool
 
   package var isInsideWord: Bool { !rest.isEmpty || !suffix.isEmpty }
 
@@ -46,7 +46,10 @@ package struct TypedLine: Sendable {
   ) {
     let line = Array(text.utf8)
     let head = line.prefix(cursor ?? line.count)
-    guard let tokenizer = Self.tokenizer(after: head, parser), let unfinished = tokenizer.unfinished else { return nil }
+    guard let (tokenizer, consumer) = Self.tokenizer(after: head, parser), let unfinished = tokenizer.unfinished else {
+      return nil
+    }
+    isPipedPut = consumer == .put
     words = unfinished.words
     typed = unfinished.typed.bytes
     isBare = unfinished.typed.origin == .bare
@@ -63,15 +66,17 @@ package struct TypedLine: Sendable {
   }
 
   /// A tokenizer that has read the text, or only its part from the last `each` or `put` after a pipe on.
-  private static func tokenizer(after text: ArraySlice<UInt8>, _ parser: Parser) -> Tokenizer? {
+  private static func tokenizer(after text: ArraySlice<UInt8>, _ parser: Parser) -> (Tokenizer, Consumer.Kind?)? {
     var start = 0
-    for _ in 0..<consumerLimit {
+    var kind: Consumer.Kind?
+    for _ in 0...Consumer.limitPerLine {
       var tokenizer = Tokenizer(rule: parser.systemLineRule)
       tokenizer.offset = start
       guard (try? tokenizer.read(text[start...])) != nil else { return nil }
       guard tokenizer.place != .comment, let statement = tokenizer.unfinishedStatement,
-        let consumer = parser.parse(statement).consumer, consumer.offsets != nil
-      else { return tokenizer }
+        let consumer = parser.typedConsumer(in: statement, parsedAs: parser.parse(statement))
+      else { return (tokenizer, kind) }
+      kind = consumer.kind
       start = text.count - consumer.length
     }
     return nil

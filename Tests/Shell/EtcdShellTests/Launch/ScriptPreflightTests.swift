@@ -25,6 +25,8 @@ struct ScriptPreflightTests {
       "let v = get /ran/a\nif [ \"$v\" = 1 ]; then", "source missing", "ls /ran | each k source bad", "time source bad",
       "let v = get -r /a /b", "let v = echo 1\nlet c = echo del\ntime $c /ran",
       "role grant-permission r read /a /b --prefix", "export /ran out --format folder --prune --exclude x",
+      "let d = echo /ran/\nassert cuont($d) = 2", "ls /ran | each k assert vlaue($k) != x",
+      "let k = echo /ran/a\nget $k > old.txt\nsource bad",
     ])
   func caught(lines: String) async throws {
     let script = "put /ran/a 1\n\(lines)"
@@ -53,6 +55,8 @@ struct ScriptPreflightTests {
     "assert --fails source missing", "keys /none | each k :set output none",
     "assert --fails source bad", "let d = echo /ran\ndel -r $d/x",
     "alias g get /ran --min-mod-rev 2 --max-mod-rev $n\nlet n = echo 9\nrepeat 2 g",
+    "put /s 'echo 1'\nget /s > \"$PWD/more\"\nsource more", "keys /none | each k source job",
+    "let c = echo 'version(/ran) > 0'\nlet k = echo /ran\nassert version($k) = 1 and value($k) != $c",
   ])
   func letThrough(lines: String) async throws {
     let output = try await run(lines)
@@ -70,6 +74,19 @@ struct ScriptPreflightTests {
     let refused = try await run("del --prefix /t/$name", as: "etch --nodes 1 -v name= -f job")
     #expect(refused.status == 128 && refused.text.isEmpty, "\(refused)")
     #expect(try await run(":set readonly on\nput /a $v", as: "etch --nodes 1 -v v=1 --dry-run -f job").status == 0)
+  }
+
+  @Test("--check still reads files after a line that writes one")
+  func fileAfterOutput() async throws {
+    let lines = "let day = echo mon\nexport /ran backup-$day.ndjson\nimport missing.yaml --into /app"
+    let output = try await run(lines, as: "etch --check -f job")
+    #expect(output.status == 6 && output.errorText.hasPrefix("job:4:"), "\(output)")
+  }
+
+  @Test("Only the line right after `login` may be its password")
+  func lineAfterPasswordLine() async throws {
+    let output = try await run("login root\nput /b 1\nptu /b 1")
+    #expect(output.errorText.hasPrefix("job:4:1: unknown command"), "\(output)")
   }
 
   @Test("The check leaves a named pipe to the script")

@@ -73,7 +73,7 @@ struct SameEverywhereTests {
       if line.contains("put /db/password") { #expect(!bare.isSecretEchoed && !bare.isSecretSaved, "\(line)") }
       // An alias for a `!` line needs quotes.
       let alias = line.hasPrefix("!") ? "a=\(Quoting.quoted(line.utf8))" : "a \(line)"
-      for form in ["time \(line)", "alias \(alias)\na", "ls /one | each i \(line)", "!echo 1|each i \(line)"] {
+      for form in ["time \(line)", "alias \(alias)\na", "ls /one | each user \(line)", "!echo 1|each version \(line)"] {
         #expect(try await result(of: form) == bare, "\(form)")
       }
       var stored = try await result(of: "let r = \(line)")
@@ -90,6 +90,7 @@ struct SameEverywhereTests {
       "get /k | sed 's/a/password=\(secret)/' | put /k",
       "ls /one | each k get $k | sed 's/1/password=\(secret)/'|put $k",
       "!echo \(secret) | put /db/password", "alias c get /k | env\nc DB_PASSWORD=\(secret) true",
+      "alias k keys\nls /one | each k put $k/password \(secret)", "!echo \(secret) | each p put /db/password $p",
     ])
   func secrets(lines: String) async throws {
     let result = try await result(of: lines)
@@ -97,10 +98,29 @@ struct SameEverywhereTests {
   }
 
   @Test(
+    "The secret in a refused line is hidden",
+    arguments: ["printf %s \(secret) | base64 | put /db/password", "ls /one | each k put $k/password a; \(secret)"])
+  func secretsInRefusedLine(line: String) async throws {
+    let result = try await result(of: line)
+    #expect(result.hasFailed && !result.isSecretEchoed && !result.isSecretSaved)
+  }
+
+  @Test(
+    "A loop's variable is never taken for its command",
+    arguments: ["user list | each user user grant-role $user reader", "ls /one | each user put $user/quota 100"])
+  func variableNamedLikeCommand(line: String) async throws {
+    let stage = try Stage(on: EtcdNode.boot())
+    #expect(!Entry(line, stage.session.translator, directory: []).holdsSecret)
+    await stage.session.end()
+  }
+
+  @Test(
     "`| put` stores a program's output, and nothing if the program fails",
     arguments: [
       ("!echo a | put /out", "a"), ("!printf 'a\\nb\\n' | put /out", "a\nb\n"), ("!(echo a; false) | put /out", nil),
       ("!true | put /out", nil), ("!false | cat | put /out", nil), ("del /k | put /out", nil),
+      ("txn get /k | put /out", nil), ("get /k | cat - <<E\nusage: get KEY | put /out\nE", nil),
+      ("get /k | cat - <<E | put /out\nmore\nE", nil),
     ] as [(String, String?)])
   func putAfterProgram(line: String, stored: String?) async throws {
     let result = try await result(of: line)
