@@ -19,9 +19,10 @@ extension Line {
   /// True if a password on the next line would be read as a command, as after `user add NAME` or `login NAME`, or an
   /// invalid form of them.
   package var mayPrecedePassword: Bool {
-    guard words.contains(where: { $0.bytes.elementsEqual("user".utf8) || $0.isKeyword("login") }) else { return false }
-    guard let parsed = (try? command.get())?.layers.last else { return true }
-    return parsed.lacksPassword || (parsed.command.name == "login" && !parsed.hasPasswordInWords)
+    guard case .success(let parsed) = command else {
+      return words.contains { $0.bytes.elementsEqual("user".utf8) || $0.isKeyword("login") }
+    }
+    return parsed.inner == nil ? parsed.mayPrecedePassword : parsed.layers.last?.mayPrecedePassword == true
   }
 
   /// True for `user add NAME --interactive=false`, and for any invalid line with that flag.
@@ -34,10 +35,13 @@ extension Line {
 }
 
 extension CommandTable.Parsed {
+  fileprivate var mayPrecedePassword: Bool { lacksPassword || (command.name == "login" && !hasPasswordInWords) }
+
   /// True for a command that sets a password, if neither its line nor a file gives one.
   fileprivate var lacksPassword: Bool {
+    guard command.group == .auth else { return false }
     let flagsForPassword = command.flags.filter { $0.name.hasSuffix("-password") }
-    return command.group == .auth && !flagsForPassword.isEmpty && !flagsForPassword.contains(where: flags.isGiven)
+    return !flagsForPassword.isEmpty && !flagsForPassword.contains(where: flags.isGiven)
       && !hasPasswordInWords && redirection?.input == nil
   }
 

@@ -29,11 +29,14 @@ public struct Word: Sendable, Equatable {
     var valueParts: [Range<Int>] = []
     var itemParts: [ItemPart] = []
     var bareSymbols: [Bool]?
-    var followingText: FollowingText?
+    var followingText: FollowingText.Box?
   }
 
   /// The source text after an operator, which may be for the system shell.
   package struct FollowingText: Sendable, Equatable {
+    /// Keeps the marks small, which are copied for each word with a quote or a variable.
+    fileprivate indirect enum Box: Equatable { case of(FollowingText) }
+
     /// Up to the end of the statement's last word.
     package var words: ArraySlice<UInt8>
     /// A comment, and the lines of here-documents. Only a statement's first operator has them.
@@ -47,8 +50,8 @@ public struct Word: Sendable, Equatable {
 
   /// Set for `|`, `>`, `>>` and `<`.
   package var followingText: FollowingText? {
-    get { if case .of(let marks)? = marks { marks.followingText } else { nil } }
-    set { unboxedMarks.followingText = newValue }
+    get { if case .of(let marks)? = marks, case .of(let text)? = marks.followingText { text } else { nil } }
+    set { unboxedMarks.followingText = newValue.map(FollowingText.Box.of) }
   }
 
   private var unboxedMarks: Marks {
@@ -71,13 +74,13 @@ public struct Word: Sendable, Equatable {
 
   /// The ranges of ``bytes`` in which `$NAME` can stand for a variable.
   public var variableParts: [Range<Int>] {
-    get { unboxedMarks.variableParts }
+    get { if case .of(let marks)? = marks { marks.variableParts } else { [] } }
     set { unboxedMarks.variableParts = newValue }
   }
 
   /// The ranges of ``bytes`` that variables have filled. They are data, whatever characters they contain.
   public var valueParts: [Range<Int>] {
-    get { unboxedMarks.valueParts }
+    get { if case .of(let marks)? = marks { marks.valueParts } else { [] } }
     set { unboxedMarks.valueParts = newValue }
   }
 
@@ -103,7 +106,7 @@ public struct Word: Sendable, Equatable {
 
   /// For each typed wildcard or `@`, whether it was outside quotes. If nil, ``isBare`` applies to all of them.
   var bareSymbols: [Bool]? {
-    get { unboxedMarks.bareSymbols }
+    get { if case .of(let marks)? = marks { marks.bareSymbols } else { nil } }
     set { unboxedMarks.bareSymbols = newValue }
   }
 

@@ -41,6 +41,12 @@ package struct Separator: Sendable {
   }
 }
 
+package struct PossibleCommand {
+  package let range: Range<Int>
+  /// True after a pipe or redirection.
+  package let followsOperator: Bool
+}
+
 extension [Word] {
   /// Splits `1;` and `'1';` into a word and a semicolon, as a shell does.
   package var withSemicolonsApart: [Word] {
@@ -56,21 +62,20 @@ extension [Word] {
   /// refuses for such a word still has the secrets of all these commands.
   ///
   /// - Parameter isText: tells whether the separator at `index` is rather a part of the command that began at `start`.
-  package func possibleCommands(isText: (_ index: Int, _ start: Int) -> Bool)
-    -> [(range: Range<Int>, followsOperator: Bool)]
-  {
-    var commands: [(range: Range<Int>, followsOperator: Bool)] = []
+  package func possibleCommands(isText: (_ index: Int, _ start: Int) -> Bool) -> [PossibleCommand] {
+    var commands: [PossibleCommand] = []
     var start = 0
     var followsOperator = false
     for (index, word) in enumerated() {
       let isOperator = word.sign != nil
       let separates = word.endsInSemicolon || word.isKeyword("&&") || word.isKeyword("||")
       guard isOperator || (separates && !isText(index, start)) else { continue }
-      commands.append((start..<(word.endsInSemicolon ? index + 1 : index), followsOperator))
+      commands.append(
+        .init(range: start..<(word.endsInSemicolon ? index + 1 : index), followsOperator: followsOperator))
       start = index + 1
       if isOperator { followsOperator = true }
     }
-    return commands + [(start..<count, followsOperator)]
+    return commands + [.init(range: start..<count, followsOperator: followsOperator)]
   }
 
   /// Splits a text with a syntax error at its spaces and quotes. This also uncovers a command line within quotes.

@@ -36,7 +36,7 @@ import Testing
     arguments: [
       ("auto-tls: true", "--listen http://127.0.0.1:0", "https"), ("client-cert-auth: true", "", "no TLS"),
       ("max-txn-ops: many", "", "etcd.yml:1:14"), ("ETCD_NAME=a", "", "instead of YAML"),
-      ("", "--max-txn-ops 5", "set `max-txn-ops:` in a YAML file"),
+      ("", "--max-txn-ops 5", "unknown flag: --max-txn-ops"),
     ])
   func refused(configuration: String, flags: String, explanation: String) async throws {
     let output = try await folder.runConfigured(

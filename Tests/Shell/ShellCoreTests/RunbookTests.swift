@@ -43,7 +43,7 @@ struct RunbookTests {
       ("P=/app", "to set a variable"), ("rm -rf /d", "to run the system's `rm`, put ! before it; otherwise, omit -f"),
       ("mkdir -p d", "to run the system's `mkdir`, put ! before it"), ("touch f", "to run the system's `touch`"),
       ("get /a || put /a 2", "etch has no `||`"), ("echo a; del /a || put /a 2", "etch has no `||`"),
-      ("rm -f /a && rm /b", "omit -f"), ("watch /a --rev x", "expected a number"),
+      ("rm -f /a && rm /b", "to run the system's `rm`"), ("watch /a --rev x", "expected a number"),
     ])
   func foreignCommand(line: String, remedy: String) async throws {
     let output = try await run("put /a 1\n\(line)")

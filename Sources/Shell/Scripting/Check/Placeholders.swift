@@ -11,7 +11,7 @@ struct Placeholders {
 
   init(in line: Line, _ variables: Variables) {
     self.line = line
-    words = line.call.parts.flatMap(\.words).filter { word in
+    words = line.call.commands.flatMap { $0.words + $0.redirections.words }.filter { word in
       guard word.mayHaveVariables else { return false }
       var word = word
       word.enableTemplateVariables()

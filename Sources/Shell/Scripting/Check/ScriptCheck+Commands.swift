@@ -21,12 +21,11 @@ extension ScriptCheck {
   struct CertainError: Error { let error: any Error }
 
   /// Throws the line's first mistake, unless a placeholder may be its cause.
-  func check(_ line: Line, at place: Place) async throws {
-    let placeholders = Placeholders(in: line, session.variables)
+  func check(_ line: Line, with placeholders: Placeholders, at place: Place) async throws {
     if isAutomatic, let mistake = line.mistake { throw mistake }
     do {
       // `--check` examines even a refused command, so that it consumes its input lines and they aren't taken for commands.
-      try await check(try line.command.get(), of: line, hasPlaceholders: !placeholders.isEmpty, at: place)
+      try await check(try line.command.get(), of: line, with: placeholders, at: place)
     } catch let error as ShellError where line.mistake == nil && placeholders.mayCause(error) {
       forecast.isLost = true
     } catch {
@@ -35,14 +34,15 @@ extension ScriptCheck {
     if let mistake = line.mistake { throw mistake }
   }
 
-  private func check(_ parsed: CommandTable.Parsed, of line: Line, hasPlaceholders: Bool, at place: Place) async throws
+  private func check(_ parsed: CommandTable.Parsed, of line: Line, with placeholders: Placeholders, at place: Place)
+    async throws
   {
-    defer { record(parsed, of: line, hasPlaceholders: hasPlaceholders, isPasted: place.isPasted) }
+    defer { record(parsed, with: placeholders, isPasted: place.isPasted) }
     try Guards(of: session).checkForm(of: parsed, isCaptured: place.isCaptured)
     guard parsed.command.syntax != .quotation, var inner = parsed.inner else {
-      return try await checkInnermost(parsed, of: line, hasPlaceholders: hasPlaceholders, at: place)
+      return try await checkInnermost(parsed, of: line, with: placeholders, at: place)
     }
-    if parsed.storesPipeline { try checkArguments(of: parsed, hasPlaceholders: hasPlaceholders, at: place) }
+    if parsed.storesPipeline { try checkArguments(of: parsed, hasPlaceholders: !placeholders.isEmpty, at: place) }
     var innerPlace = place
     let syntax = parsed.command.syntax
     if syntax == .assignment || syntax == .loop || parsed.storesPipeline { innerPlace.isCaptured = true }
@@ -50,7 +50,7 @@ extension ScriptCheck {
     inner.context = parsed.context
     // Take back the file that a wrapper reads for its command.
     if let input = parsed.redirection?.input { inner.redirection = Redirection(input: input) }
-    try await check(inner, of: line, hasPlaceholders: hasPlaceholders, at: innerPlace)
+    try await check(inner, of: line, with: placeholders, at: innerPlace)
 
     guard let loop = parsed.loop else { return }
     let earlier = session.variables
@@ -60,19 +60,23 @@ extension ScriptCheck {
       session.changeVariables { $0.restore(loop.name, from: earlier) }
       forecast.loopDepth -= 1
     }
-    try await check(session.line(of: loop), at: place)
+    let body = session.line(of: loop)
+    try await check(body, with: Placeholders(in: body, session.variables), at: place)
   }
 
-  private func checkInnermost(_ parsed: CommandTable.Parsed, of line: Line, hasPlaceholders: Bool, at place: Place)
+  private func checkInnermost(
+    _ parsed: CommandTable.Parsed, of line: Line, with placeholders: Placeholders, at place: Place
+  )
     async throws
   {
+    let hasPlaceholders = !placeholders.isEmpty
     // A file can't be checked if an earlier line may create it, its name may have a placeholder, or it may be a pipe.
     let isFileUnknown = parsed.filesToRead.contains {
       hasPlaceholders || mayHaveWritten($0.text) || $0.text.hasPrefix("/dev/")
     }
     if parsed.effects.contains([.runsLines, .readsFiles]) {
-      let isNameKnown = !hasPlaceholders || !Placeholders(in: line, session.variables).contains(parsed.words[0])
-      return try await follow(sourcing: parsed.words[0], isNameKnown: isNameKnown, at: place)
+      return try await follow(
+        sourcing: parsed.words[0], isNameKnown: !placeholders.contains(parsed.words[0]), at: place)
     }
     if hasPlaceholders, parsed.hasComparisons, !(isAutomatic && place.mayFail) {
       do { try invocation(of: parsed).checkOptions() } catch { throw CertainError(error: error) }

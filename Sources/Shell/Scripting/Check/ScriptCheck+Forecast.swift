@@ -29,7 +29,7 @@ extension ScriptCheck {
   }
 
   /// Records what a command and its redirection may do to files and to the connection.
-  func record(_ parsed: CommandTable.Parsed, of line: Line, hasPlaceholders: Bool, isPasted: Bool) {
+  func record(_ parsed: CommandTable.Parsed, with placeholders: Placeholders, isPasted: Bool) {
     let effects = parsed.effects
     let command = parsed.command
     let keepsConnection = isPasted || effects.writes || effects.contains(.configures) || command.name == "echo"
@@ -37,14 +37,14 @@ extension ScriptCheck {
       forecast.isConnectionKnown = false
     }
     let waits = command.name == "sleep" || command.syntax == .comparisons || command.syntax == .wrapper
-    if waits || !parsed.allEffects.isDisjoint(with: [.waits, .keepsRunning, .writesFiles]) {
+    let writesFiles = effects.union(parsed.redirection?.effects ?? []).contains(.writesFiles)
+    if waits || writesFiles || !effects.isDisjoint(with: [.waits, .keepsRunning]) {
       forecast.mayHaveNewFiles = true
     }
     guard !forecast.mayWriteAnyFile else { return }
     session.script.skippedSteps.add(parsed, session.variables)
     // `--check` would rather report a file that the script might write than miss every later mistake in a file.
-    let hasUnknownName =
-      isAutomatic && hasPlaceholders && Placeholders(in: line, session.variables).nameOutput(of: parsed)
+    let hasUnknownName = isAutomatic && writesFiles && placeholders.nameOutput(of: parsed)
     forecast.mayWriteAnyFile = hasUnknownName || session.script.skippedSteps.fileCount > Self.writtenFileLimit
   }
 

@@ -118,7 +118,7 @@ package final class ScriptCheck {
     }
     guard try await runbook.admit(line, of: kind) else { return }
     do {
-      try await check(line, at: Place(reader: reader, isPasted: kind.pasted != nil))
+      try await check(line, with: placeholders, at: Place(reader: reader, isPasted: kind.pasted != nil))
     } catch let certain as CertainError {
       throw certain.error
     }

@@ -53,7 +53,7 @@ extension Runbook {
     try await check(line, of: kind)
     switch kind {
     case .own, .compound:
-      if case .own = kind, let error = errorWithSystemMeaning(of: line) { throw error }
+      if case .own = kind, let error = errorWithSystemMeaning(of: line) ?? mistake(inShellLine: line) { throw error }
       if let refusal = refusal(ofBashCommandIn: line) {
         if isShellScript { throw refusal }
         pendingRefusal = pendingRefusal ?? refusal
@@ -144,6 +144,16 @@ extension Runbook {
     let ownWay = error.remedy.map { "; otherwise, \($0)" } ?? ""
     error.remedy = "to run the system's `\(name)`, put ! before it\(ownWay)"
     return error
+  }
+
+  /// The error for `X=$(date)` or `touch $(date)` in a shell script, which has the status of an unknown command.
+  private func mistake(inShellLine line: Line) -> ShellError? {
+    guard isShellScript, var mistake = line.mistake, case .failure(let error) = line.command,
+      line.call.first.command == nil, let first = line.statement.words.first,
+      first.assignment != nil || session.variables.findsProgram(first.text)
+    else { return nil }
+    mistake.status = error.status
+    return mistake
   }
 
   /// The warning for a valid etch line that would do something else in Bash; nil for any other line.

@@ -53,7 +53,7 @@ struct Binder {
       throw .malformedAssignment(at: simple.words[simple.nameCount])
     }
     var parsed = try table.parse(simple.words[head.end...], after: head)
-    record(simple.problem(.followsArguments))
+    if let error = simple.problem(.followsArguments) { record(error) }
     if let error = simple.problem(.invalidatesCommand) {
       // For one word, this error says more.
       if mistake?.line == error.line, mistake?.column == error.column { mistake = nil }
@@ -63,8 +63,8 @@ struct Binder {
     if command.runsSystemLine, simple.redirections.isEmpty {
       parsed.words[0].bytes = Array(editing(SystemLine(parsed.words[0].text)).text.utf8)
     }
-    if let variables = expander?.variables, !variables.values.isEmpty {
-      record(parsed.systemLine?.mistake(with: variables, at: simple.redirections.words.last ?? simple.words.last))
+    if let line = parsed.systemLine, let variables = expander?.variables, !variables.values.isEmpty {
+      record(line.mistake(with: variables, at: simple.redirections.words.last ?? simple.words.last))
     }
     return parsed
   }
@@ -72,7 +72,7 @@ struct Binder {
   /// Replaces the variables in a command's own words, and reads its name.
   private mutating func bindWords(of simple: inout SimpleCommand) throws(ShellError) -> CommandTable.Head {
     if let error = simple.problem(.preventsReading) { throw error }
-    record(simple.problem(.outranksArguments))
+    if let error = simple.problem(.outranksArguments) { record(error) }
     // Without a command, the table explains what is wrong with the name. A variable's value has no part in that.
     guard let command = simple.definition else { return try table.head(of: simple.words[...]) }
     if command.syntax == .loop { throw .loopWithoutList(at: simple.words[0]) }
@@ -85,7 +85,9 @@ struct Binder {
     return head
   }
 
-  private mutating func record(_ error: ShellError?) { if mistake == nil { mistake = error } }
+  private mutating func record(_ error: ShellError?) {
+    if let error, case nil = mistake { mistake = error }
+  }
 
   // MARK: Wrappers
 
@@ -194,7 +196,7 @@ struct Binder {
   private mutating func expandVariables(in words: inout [Word], at range: Range<Int>, of command: Command?)
     throws(ShellError)
   {
-    guard let expander else { return }
+    guard range.contains(where: { words[$0].mayHaveVariables }), let expander else { return }
     for index in range where words[index].mayHaveVariables {
       // A transaction's here-document is expanded later, word by word, so that a variable's value cannot add a word.
       if words[index].origin == .hereDocument, command?.syntax == .requests { continue }

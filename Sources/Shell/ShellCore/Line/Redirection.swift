@@ -30,7 +30,7 @@ package final class Redirection: Sendable {
     self.output = output
   }
 
-  var effects: Effects {
+  package var effects: Effects {
     var effects = Effects.readsFiles.when(input != nil)
     if output != nil { effects.insert(isPipe ? .runsPrograms : .writesFiles) }
     return effects

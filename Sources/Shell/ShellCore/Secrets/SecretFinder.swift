@@ -95,11 +95,8 @@ package struct SecretFinder {
       var found = finder.secrets(in: words, pipedTo: next)
       switch part.consumer {
       case .each:
-        // `!echo x | each p put /db/password $p`
-        if part.command.command?.runsSystemLine == true, let line = words.last.map({ Item($0, at: words.count - 1) }),
-          finder.holdsSecret(inSystemLine: line, pipedTo: next)
-        {
-          found += line.secret()
+        if finder.passesSecret(from: part.command, toLoop: next), let line = words.indices.last {
+          found += Item(words[line], at: line).secret()
         }
         // The items are judged by the words that select them, as in `find password`.
         if next.count > 1, let selector = words.dropFirst().first(where: { Secrets.isSecretName($0.bytes) }) {
@@ -126,6 +123,12 @@ package struct SecretFinder {
     return words.indices.dropFirst(start).flatMap { Item(words[$0], at: $0).secret() }
   }
 
+  /// True if a `!` line may have the text that the loop uses as a secret: `!echo x | each p put /db/password $p`.
+  private func passesSecret(from source: SimpleCommand, toLoop loop: [Word]) -> Bool {
+    // A variable is never a secret itself, so take each `$NAME` for text.
+    source.command?.runsSystemLine == true && !secrets(in: loop.map { Word($0.bytes) }).isEmpty
+  }
+
   /// In `get K | jq … | put K`, the new value is in the program's arguments.
   private func holdsSecret(in line: SystemLine, storedBy put: [Word]) -> Bool {
     let item = Item(Word(line.text), at: 0)
@@ -147,15 +150,17 @@ package struct SecretFinder {
     }
     // Split `put /db/password a; b` only if `b` is a command or client, as the separator may be part of the value.
     let commands = words.possibleCommands { index, start in
-      let takesValue = items[start...index].contains { table[$0.text]?.parameters.last?.kind == .value }
-      guard takesValue, let next = items[(index + 1)...].first else { return false }
+      let name = table[items[start].text]?.syntax == .loop ? min(start + 2, index) : start
+      guard table[items[name].text]?.parameters.last?.kind == .value, let next = items[(index + 1)...].first else {
+        return false
+      }
       return !table.beginsCommand(next.text) && !next.isClientName
     }
-    return commands.flatMap { range, followsOperator in
+    return commands.flatMap { command in
       var finder = self
       // A pipe or redirection is followed by a program or file, and not by a mistyped etch command.
-      if followsOperator { finder.suspectsTypos = false }
-      return finder.secrets(inCommand: items[range], before: all[range.upperBound...])
+      if command.followsOperator { finder.suspectsTypos = false }
+      return finder.secrets(inCommand: items[command.range], before: all[command.range.upperBound...])
     }
   }
 
@@ -267,11 +272,10 @@ package struct SecretFinder {
     return secrets(inSettings: items[..<client]) + finder.secrets(inCommand: items[(client + 1)...], before: [])
   }
 
-  private func holdsSecret(inSystemLine item: Item, pipedTo consumer: [Word] = []) -> Bool {
+  private func holdsSecret(inSystemLine item: Item) -> Bool {
     var finder = nested
     finder.suspectsTypos = false
-    let words = [Word](roughlySplitting: item.text)
-    return !secretValue(item, named: []).isEmpty || !finder.secrets(in: words, pipedTo: consumer).isEmpty
+    return !secretValue(item, named: []).isEmpty || !finder.secrets(in: [Word](roughlySplitting: item.text)).isEmpty
   }
 
   /// The words that are neither flags nor their values. An unknown flag in the place of a value, as in `put KEY -x`,

@@ -25,8 +25,7 @@ enum ExtraArguments {
     case "del":
       return Rewrite(words: [Word("rm")] + words.dropFirst(), reason: "`del` takes one key, and `rm` takes several")
     case "get", "cat", "mget":
-      // `cat /a|jq .port` is not about two keys, which the error of `get` explains.
-      if arguments[0].hasUnquotedPipe, arguments.last?.hasUnquotedPipe == false {
+      if beginsPipeline(words) {  // The error of `get` explains it.
         return Rewrite(words: [Word("get")] + words.dropFirst(), reason: "etch reads a key with `get`")
       }
       return flags.isEmpty ? transaction(arguments.map { [Word("get"), $0] }) : nil
@@ -42,11 +41,11 @@ enum ExtraArguments {
   static func commandPerName(_ statement: Statement, _ table: CommandTable, _ settings: Settings) -> [Statement] {
     let words = statement.words
     let name = words[0].text
-    guard statement.redirections.isEmpty, !statement.isBackground, settings.aliases[name] == nil,
-      !words.contains(where: \.hasUnquotedPipe)
-    else { return [statement] }
+    guard statement.redirections.isEmpty, !statement.isBackground, settings.aliases[name] == nil else {
+      return [statement]
+    }
     // Prefer separate `get`s to the transaction that `translate` makes, because only they report a missing key.
-    if ["get", "cat"].contains(name), translate(words) != nil {
+    if ["get", "cat"].contains(name), translate(words) != nil, !beginsPipeline(words) {
       return words.dropFirst().map { Statement(words: [Word("get"), $0]) }
     }
     guard ["tree", "du", "grep"].contains(name), let command = table[name] else { return [statement] }
@@ -59,6 +58,11 @@ enum ExtraArguments {
       !parsed.flags[GrepFlags.quiet]
     else { return [statement] }
     return arguments.map { Statement(words: words[..<arguments.startIndex] + [$0]) }
+  }
+
+  /// True for `cat /a|jq .port`, which is not about two keys.
+  private static func beginsPipeline(_ words: [Word]) -> Bool {
+    words[1].hasUnquotedPipe && words.last?.hasUnquotedPipe == false
   }
 
   private static func transaction(_ requests: [[Word]]) -> Rewrite {

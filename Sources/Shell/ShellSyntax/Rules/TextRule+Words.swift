@@ -76,8 +76,29 @@ extension ShellError {
 }
 
 extension Word {
+  /// True if no rule could object to the word: it has no sign that a Unix shell acts on, other than in `$NAME`.
+  var isOrdinary: Bool {
+    var hasBrace = false
+    for byte in bytes {
+      switch Unicode.Scalar(byte) {
+      case "|", "<", ">", ";", "&", "`", "(", "=": return false
+      case "{": hasBrace = true
+      default: break
+      }
+    }
+    if bytes.last.map(RequestLine.isBlank) == true { return false }  // A backslash may precede it.
+    return !mayHaveVariables || (!looksLikeFlag && (!hasBrace || partsThatMayHaveExpansions.isEmpty))
+  }
+
   /// False for most words without variables, which then need no further checks.
-  var mayBeShellSyntax: Bool { beginsWithBacktick || attachedOperator != nil }
+  var mayBeShellSyntax: Bool {
+    bytes.first == UInt8(ascii: "`") ? beginsWithBacktick : mayBeginWithOperator && attachedOperator != nil
+  }
+
+  /// Spares most words a slow regular expression.
+  private var mayBeginWithOperator: Bool {
+    bytes.count > 1 && (bytes[0].isOperatorSign || bytes[1] == UInt8(ascii: ">"))
+  }
 
   /// True if the word begins with a backtick that is neither escaped nor in single quotes.
   fileprivate var beginsWithBacktick: Bool {
@@ -116,12 +137,7 @@ extension Word {
 
   /// The operator at the start of a word such as `|jq` or `<file`. `<b>text</b>` and `>=1.2` have none.
   var attachedOperator: String? {
-    guard origin == .bare, endsBare, bytes.count > 1 else { return nil }
-    let first = bytes[0]
-    let greater = UInt8(ascii: ">")
-    let mayHaveOperator =
-      first == UInt8(ascii: "<") || first == greater || first == UInt8(ascii: "|") || bytes[1] == greater
-    guard mayHaveOperator,  // Spares most words the slow regex.
+    guard origin == .bare, endsBare, mayBeginWithOperator,
       // Match `|`, `>`, `>>` or a `<` without a later `>` before a name or path, or else `1>`, `2>` or `&>`.
       let (_, sign) = text.prefixMatch(of: /(?:(<(?!.*>)|\||>>?)(?=[\w\/.~$&]))|[12&]>/)?.output
     else { return nil }

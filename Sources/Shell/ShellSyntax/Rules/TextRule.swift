@@ -58,6 +58,9 @@ struct TextRule: Sendable {
   }
 
   static func problems(at site: Site) -> [Problem] {
+    // Most commands have nothing but a name and ordinary arguments.
+    let hasOnlyArguments = site.command.redirections.isEmpty && site.consumer == nil && !site.isBackground
+    if hasOnlyArguments, site.command.command != nil, site.command.words.allSatisfy(\.isOrdinary) { return [] }
     let inCommand = all.compactMap { rule -> Problem? in
       guard case .command(let check) = rule.check, let error = check(site) else { return nil }
       return Problem(rule: rule.name, effect: rule.effect, error: error)

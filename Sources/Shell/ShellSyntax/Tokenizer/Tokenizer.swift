@@ -89,7 +89,9 @@ public struct Tokenizer {
   var hereDocuments: [(index: Int, delimiter: [UInt8], stripsTabs: Bool)] = []
   var hereLine: [UInt8] = []
   /// A `<<` or `<<-` whose delimiter is the next word.
-  var hereDocumentOperator: Word?
+  var hereDocumentOperator: Word? { didSet { awaitsDelimiter = hereDocumentOperator != nil } }
+  /// True if there is a ``hereDocumentOperator``, which is slow to test for each word.
+  private var awaitsDelimiter = false
   /// The number of a line that has the here-document's delimiter with extra whitespace, for the error message.
   var paddedDelimiterLine: Int?
   /// Set if a line has a space after the delimiter, which nobody can see. It is thrown when the statement has ended.
@@ -187,7 +189,7 @@ public struct Tokenizer {
       let start = position
       let isInPossibleJSON = isInJSON
       // A here-document before the operator is the command's value, not a part of the other program's line.
-      let isInOwnDocument = tail != nil && isHereDocument && hereDocuments[0].index < tail?.index ?? 0
+      let isInOwnDocument = !hereDocuments.isEmpty && isHereDocument && hereDocuments[0].index < tail?.index ?? 0
       // Text that is tokenized twice must be added to the tail only once.
       let isInTail = tail != nil && tailBeganInReread == isRereading && !isInOwnDocument
       defer {  // Keep the source text of whatever this iteration consumes.
@@ -272,6 +274,12 @@ public struct Tokenizer {
           let run = UnsafeBufferPointer(rebasing: input[position..<end])
           if current.isEmpty { current = Array(run) } else { current.append(contentsOf: run) }
           position = end
+          // Most words end at a space, which needs no round of its own unless the source text is being kept.
+          if tail == nil, countBeforeQuote == nil, end < input.count, input[end] == UInt8(ascii: " ") {
+            position += 1
+            try endWord(at: base + end, isBlankRead: true)
+            mode = .gap
+          }
           continue
         }
         if byte == UInt8(ascii: "\n") {
@@ -500,7 +508,7 @@ public struct Tokenizer {
 
   /// True if a `!` at the start of the next word would give the rest of the line to the system shell.
   private var mayBeginSystemLine: Bool {
-    words.isEmpty || (tail == nil && hereDocuments.isEmpty && hereDocumentOperator == nil && rule.applies(words))
+    words.isEmpty || (tail == nil && hereDocuments.isEmpty && !awaitsDelimiter && rule.applies(words))
   }
 
   private var isDiscardingInput: Bool {
@@ -538,11 +546,12 @@ public struct Tokenizer {
     if losesCharacters { word.markLostCharacters() }
     losesCharacters = false
     defer { countBeforeQuote = nil }
-    if hereDocumentOperator != nil || word.bytes.first == UInt8(ascii: "<") {
+    if awaitsDelimiter || word.bytes.first == UInt8(ascii: "<") {
       try openHereDocument(at: &word)
-      if hereDocumentOperator != nil { return }
+      if awaitsDelimiter { return }
     }
-    if !words.isEmpty, word.sign != nil {
+    // The test of the length spares most words a copy.
+    if word.bytes.count <= 2, !words.isEmpty, word.sign != nil {
       if tail == nil {
         tail = Tail(index: words.count, start: end, text: isBlankRead ? [UInt8(ascii: " ")] : [])
         tailBeganInReread = isRereading
@@ -558,12 +567,12 @@ public struct Tokenizer {
         remedy: "quote any argument that contains spaces",
         at: word)
     }
-    words.append(word)
+    words.append(consume word)
   }
 
   private mutating func endLine(_ position: Int, _ lineStart: inout Int) throws(ShellError) -> Statement? {
     startLine(position, &lineStart)
-    if let hereDocumentOperator {
+    if awaitsDelimiter, let hereDocumentOperator {
       defer { mode = .gap }  // The line has ended, so nothing is left to skip.
       throw refuseHereDocument(startingWith: hereDocumentOperator)
     }
@@ -597,7 +606,8 @@ public struct Tokenizer {
   private var currentStatement: Statement {
     var statement = Statement(words: words, line: statementLine)
     statement.hasGluedComment = hasGluedComment
-    if words.count > 1, let last = words.last, last.origin == .bare, last.bytes == [UInt8(ascii: "&")] {
+    let last = words.count - 1
+    if last > 0, words[last].origin == .bare, words[last].bytes == [UInt8(ascii: "&")] {
       statement.words.removeLast()
       statement.isBackground = true
     }
@@ -657,7 +667,7 @@ public struct Tokenizer {
     template = nil
     hereDocuments = []
     hereLine = []
-    hereDocumentOperator = nil
+    if awaitsDelimiter { hereDocumentOperator = nil }
     paddedDelimiterLine = nil
     delimiterError = nil
     isAfterQuotedReturn = false

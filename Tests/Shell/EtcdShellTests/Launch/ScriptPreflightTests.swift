@@ -21,11 +21,10 @@ struct ScriptPreflightTests {
       "putt /b 1", "put /b $unset", "txn\n\nput /b $unset\n\n", "txn <<E\n\nput /b $unset\n\nE", "put /b 1;",
       "put /b 1 2", "txn\n\nput /b it's\n\n\nputt /b 1",
       "put /b <<E\n1\nE \nE", "let v = get /ran/a\nptu /b $v", "let v = get /ran/a\nput /b $v --prefx",
-      "let v = get /ran/a\nassert cuont(/a/) = $v", "assert cuont(/a/) = 0", "txn if mod(/a) = 0 put /a 1",
+      "assert cuont(/a/) = 0", "txn if mod(/a) = 0 put /a 1",
       "let v = get /ran/a\nif [ \"$v\" = 1 ]; then", "source missing", "ls /ran | each k source bad", "time source bad",
       "let v = get -r /a /b", "let v = echo 1\nlet c = echo del\ntime $c /ran",
       "role grant-permission r read /a /b --prefix", "export /ran out --format folder --prune --exclude x",
-      "let d = echo /ran/\nassert cuont($d) = 2", "ls /ran | each k assert vlaue($k) != x",
       "let k = echo /ran/a\nget $k > old.txt\nsource bad",
     ])
   func caught(lines: String) async throws {
@@ -74,6 +73,17 @@ struct ScriptPreflightTests {
     let refused = try await run("del --prefix /t/$name", as: "etch --nodes 1 -v name= -f job")
     #expect(refused.status == 128 && refused.text.isEmpty, "\(refused)")
     #expect(try await run(":set readonly on\nput /a $v", as: "etch --nodes 1 -v v=1 --dry-run -f job").status == 0)
+  }
+
+  @Test(
+    "A misspelt comparison is found beside a variable, whose made-up value is not shown",
+    arguments: [
+      "let d = echo /ran/\nassert cuont($d) = 2", "let v = get /ran\nassert cuont(/a/) = $v",
+      "keys /ran | each k assert cuont($k) = 2",
+    ], ["--nodes 1", "--check"])
+  func comparisonWithVariable(lines: String, flags: String) async throws {
+    let output = try await run(lines, as: "etch \(flags) -f job")
+    #expect(output.text.isEmpty && output.errorText.contains("cuont(…) (unknown target cuont)"), "\(output)")
   }
 
   @Test("--check still reads files after a line that writes one")

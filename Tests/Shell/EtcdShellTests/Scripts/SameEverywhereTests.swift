@@ -91,6 +91,8 @@ struct SameEverywhereTests {
       "ls /one | each k get $k | sed 's/1/password=\(secret)/'|put $k",
       "!echo \(secret) | put /db/password", "alias c get /k | env\nc DB_PASSWORD=\(secret) true",
       "alias k keys\nls /one | each k put $k/password \(secret)", "!echo \(secret) | each p put /db/password $p",
+      "!echo \(secret) | each p user add joe:$p",
+      "!env echo \(secret) | each p put /db {\"password\":\"$p\"}",
     ])
   func secrets(lines: String) async throws {
     let result = try await result(of: lines)
@@ -99,16 +101,22 @@ struct SameEverywhereTests {
 
   @Test(
     "The secret in a refused line is hidden",
-    arguments: ["printf %s \(secret) | base64 | put /db/password", "ls /one | each k put $k/password a; \(secret)"])
+    arguments: [
+      "printf %s \(secret) | base64 | put /db/password", "ls /one | each k put $k/password a; \(secret)",
+      "sudo etcdctl put /a 1 && sudo etcdctl user add joe:\(secret)",
+    ])
   func secretsInRefusedLine(line: String) async throws {
     let result = try await result(of: line)
     #expect(result.hasFailed && !result.isSecretEchoed && !result.isSecretSaved)
   }
 
   @Test(
-    "A loop's variable is never taken for its command",
-    arguments: ["user list | each user user grant-role $user reader", "ls /one | each user put $user/quota 100"])
-  func variableNamedLikeCommand(line: String) async throws {
+    "A loop without a secret is kept, even if its variable has a command's name",
+    arguments: [
+      "user list | each user user grant-role $user reader", "ls /one | each user put $user/quota 100",
+      "!echo a | each t get /secrets/$t",
+    ])
+  func harmlessLoop(line: String) async throws {
     let stage = try Stage(on: EtcdNode.boot())
     #expect(!Entry(line, stage.session.translator, directory: []).holdsSecret)
     await stage.session.end()
