@@ -19,6 +19,9 @@ package struct Redirections: Sendable {
     /// The same text as etch would split it. The system shell may split it differently.
     package let words: ArraySlice<Word>
 
+    /// True if a further word would be a program or its argument, and not the file of a redirection.
+    package var endsInProgram: Bool { kind == .pipe && [nil, .pipe].contains(words.last?.sign) }
+
     package var line: SystemLine {
       let source = String(
         decoding: (text.words + text.rest).withLineFeeds.drop(while: RequestLine.isBlank), as: UTF8.self)

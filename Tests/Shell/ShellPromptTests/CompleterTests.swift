@@ -129,6 +129,7 @@ struct CompleterTests {
     "Files are completed after the sign of a redirection",
     arguments: [
       ("get /a > ", "one"), ("get /a >> ", "one"), ("put /f < ", "one"), ("get /a | cat > ", "one"), ("echo a > ", nil),
+      ("cat /a | cat > ", "one"),
       ("get /a | ", nil),
     ])
   func redirections(line: String, expected: String?) async throws {

@@ -95,7 +95,7 @@ package struct SecretFinder {
       var found = finder.secrets(in: words, pipedTo: next)
       switch part.consumer {
       case .each:
-        if finder.passesSecret(from: part.command, toLoop: next), let line = words.indices.last {
+        if finder.passesSecret(from: part.command, toLoop: parts[(index + 1)...]), let line = words.indices.last {
           found += Item(words[line], at: line).secret()
         }
         // The items are judged by the words that select them, as in `find password`.
@@ -124,9 +124,13 @@ package struct SecretFinder {
   }
 
   /// True if a `!` line may have the text that the loop uses as a secret: `!echo x | each p put /db/password $p`.
-  private func passesSecret(from source: SimpleCommand, toLoop loop: [Word]) -> Bool {
+  private func passesSecret(from source: SimpleCommand, toLoop loop: ArraySlice<Call.Part>) -> Bool {
+    guard source.command?.runsSystemLine == true else { return false }
+    if !showsValues, let name = loop.first?.leadingWords.dropFirst().first, Secrets.isSecretName(name.bytes) {
+      return true
+    }
     // A variable is never a secret itself, so take each `$NAME` for text.
-    source.command?.runsSystemLine == true && !secrets(in: loop.map { Word($0.bytes) }).isEmpty
+    return loop.contains { !secrets(in: $0.words.map { Word($0.bytes) }).isEmpty }
   }
 
   /// In `get K | jq … | put K`, the new value is in the program's arguments.

@@ -26,7 +26,7 @@ extension Translator {
     let typed = list(in: Statement(words: line)).last.words  // The last command of `a; b`.
     let words = PastedCommand(Statement(words: typed), table, settings)?.statement.words ?? typed
     guard case .unknown = parser.role(of: [], after: words[...]) else { return words }
-    if Statement(words: words).redirections.output?.kind == .pipe { return words }  // The rest is a program's.
+    if Statement(words: words).redirections.output?.endsInProgram == true { return words }
     // Translate the line with a placeholder at the cursor, and keep the words that end up before the placeholder.
     let placeholder = Word("next", line: 0)
     let statement = Statement(words: words + [placeholder])

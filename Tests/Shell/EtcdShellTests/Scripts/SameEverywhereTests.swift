@@ -92,6 +92,7 @@ struct SameEverywhereTests {
       "!echo \(secret) | put /db/password", "alias c get /k | env\nc DB_PASSWORD=\(secret) true",
       "alias k keys\nls /one | each k put $k/password \(secret)", "!echo \(secret) | each p put /db/password $p",
       "!echo \(secret) | each p user add joe:$p",
+      "!echo \(secret) | each password put /db/x $password",
       "!env echo \(secret) | each p put /db {\"password\":\"$p\"}",
     ])
   func secrets(lines: String) async throws {
@@ -114,7 +115,7 @@ struct SameEverywhereTests {
     "A loop without a secret is kept, even if its variable has a command's name",
     arguments: [
       "user list | each user user grant-role $user reader", "ls /one | each user put $user/quota 100",
-      "!echo a | each t get /secrets/$t",
+      "!echo a | each key get /secrets/$key",
     ])
   func harmlessLoop(line: String) async throws {
     let stage = try Stage(on: EtcdNode.boot())
