@@ -13,7 +13,7 @@ extension ScriptCheck {
     let isPasted: Bool
     /// True if `let`, `put` or `each` takes the output.
     var isCaptured = false
-    /// True if the script may go on although the command fails or never runs, as after `assert --fails` or `repeat 0`.
+    /// True if the script may continue although the command fails or never runs, as after `assert --fails` or `repeat 0`.
     var mayFail = false
   }
 
@@ -48,7 +48,7 @@ extension ScriptCheck {
     if syntax == .assignment || syntax == .loop || parsed.storesPipeline { innerPlace.isCaptured = true }
     if syntax == .comparisons || (syntax == .wrapper && parsed.command.name != "time") { innerPlace.mayFail = true }
     inner.context = parsed.context
-    // Take back the file that a wrapper reads for its command.
+    // The file that a wrapper reads is the input of its command.
     if let input = parsed.redirection?.input { inner.redirection = Redirection(input: input) }
     try await check(inner, of: line, with: placeholders, at: innerPlace)
 

@@ -65,10 +65,8 @@ package final class ScriptCheck {
 
   /// Checks each line of a file.
   func walk(_ original: ScriptReader) async {
-    let mayChange = original.size != nil && mayHaveWritten(original.name)
-    guard let reader = isAutomatic ? (mayChange ? nil : original.makeCopy()) : original else {
-      return forecast.isLost = true
-    }
+    let mayChange = isAutomatic && original.size != nil && mayHaveWritten(original.name)
+    guard !mayChange, let reader = isAutomatic ? original.makeCopy() : original else { return forecast.isLost = true }
     var runbook = Runbook(in: session, for: original)  // Checks lines that were pasted from a shell script.
     reader.use(session.systemLineRule)
     session.push(isAutomatic ? session.input(of: reader) : CheckInput(script: session.input(of: reader)))
