@@ -126,11 +126,14 @@ package struct SecretFinder {
   /// True if a `!` line may have the text that the loop uses as a secret: `!echo x | each p put /db/password $p`.
   private func passesSecret(from source: SimpleCommand, toLoop loop: ArraySlice<Call.Part>) -> Bool {
     guard source.command?.runsSystemLine == true else { return false }
-    if !showsValues, let name = loop.first?.leadingWords.dropFirst().first, Secrets.isSecretName(name.bytes) {
-      return true
-    }
     // A variable is never a secret itself, so take each `$NAME` for text.
-    return loop.contains { !secrets(in: $0.words.map { Word($0.bytes) }).isEmpty }
+    if loop.contains(where: { !secrets(in: $0.words.map { Word($0.bytes) }).isEmpty }) { return true }
+    guard let name = loop.first?.leadingWords.dropFirst().first else { return false }
+    if !showsValues, Secrets.isSecretName(name.bytes) { return true }
+    return loop.compactMap(\.command.systemLine).contains { line in
+      let hasItem = line.outline.tokens.contains { token in token.variables.contains { $0.name == name.text } }
+      return hasItem && holdsSecret(inSystemLine: Item(Word(line.text), at: 0))
+    }
   }
 
   /// In `get K | jq … | put K`, the new value is in the program's arguments.

@@ -92,6 +92,7 @@ struct SameEverywhereTests {
       "!echo \(secret) | put /db/password", "alias c get /k | env\nc DB_PASSWORD=\(secret) true",
       "alias k keys\nls /one | each k put $k/password \(secret)", "!echo \(secret) | each p put /db/password $p",
       "!echo \(secret) | each p user add joe:$p",
+      "!echo \(secret) | each p get /k | sed \"s/a/password=$p/\" | put /k",
       "!echo \(secret) | each password put /db/x $password",
       "!env echo \(secret) | each p put /db {\"password\":\"$p\"}",
     ])
@@ -104,7 +105,7 @@ struct SameEverywhereTests {
     "The secret in a refused line is hidden",
     arguments: [
       "printf %s \(secret) | base64 | put /db/password", "ls /one | each k put $k/password a; \(secret)",
-      "sudo etcdctl put /a 1 && sudo etcdctl user add joe:\(secret)",
+      "sudo etcdctl put /a 1 && sudo etcdctl user add joe:\(secret)", "!echo \(secret) | each | put /db/password $p",
     ])
   func secretsInRefusedLine(line: String) async throws {
     let result = try await result(of: line)
