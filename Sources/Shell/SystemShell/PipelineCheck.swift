@@ -10,18 +10,18 @@ import ShellLanguage
 /// waits for the end of its input can't finish before its writer is judged, and a writer can't notice that its reader
 /// has left before that is recorded.
 package struct PipelineCheck: Sendable {
-  /// The programs whose status 1 means "no match" or "false".
-  package static let predicates: Set = [
-    "grep", "egrep", "fgrep", "zgrep", "bzgrep", "xzgrep", "pgrep", "rg", "ag", "ack", "pidof", "diff", "cmp", "test",
-    "[", "[[", "expr", "which",
-  ]
   /// The builtins that neither read their input nor fail.
   private static let printers: Set = ["echo", "printf", "true", ":"]
+  /// The statuses with which programs report a closed pipe: SIGPIPE, and those of curl, Python and xargs.
+  private static let closedPipeStatuses = "141 23 120 123 125"
 
   /// The shell functions that the rewritten line calls. Each pipe has a file, which is empty once its reader is done.
   ///
-  /// - `etch_begin FILE…` fills the files of a pipeline. If it can't, as on a full disk, only SIGPIPE (141) is excused.
+  /// - `etch_begin FILE…` fills the files of a pipeline. If it can't, as on a full disk, the check is "blind".
   /// - `etch_resume` gives a stage the `$?` and `set -e` that it would have had.
+  /// - `etch_ask OUTPUT PREDICATE…` runs a predicate, and records its status in OUTPUT.answer. Bash has status 1 for a
+  ///   failed redirection too, but then never calls the function.
+  /// - `etch_left OUTPUT` tells whether the reader is done. A blind check finds out by writing to the pipe.
   /// - `etch_end STATUS INPUT OUTPUT ALLOWED NAME` judges a stage unless OUTPUT is empty, and records that it is done.
   ///   It records a failure in OUTPUT.failed, and a predicate's status 1 in OUTPUT.false. Unless NAME is empty, a
   ///   failure also ends the line, through SIGUSR1, because the function runs in a subshell.
@@ -30,74 +30,126 @@ package struct PipelineCheck: Sendable {
     trap 'exit 1' USR1; \
     etch_begin() { etch_last=$? etch_options=$- etch_blind=; \
     for etch_file do echo 2>/dev/null >>"$etch_file" || etch_blind=1; done; }; \
-    etch_resume() { case $etch_options in *e*) set -e;; esac; return $etch_last; }; \
-    etch_end() { if [ -n "$3" ] && { [ -n "$etch_blind" ] || [ -s "$3" ]; }; then \
-    case " 0 $4 ${etch_blind:+141} " in *" $1 "*) [ $1 != 1 ] || true 2>/dev/null >>"$3.false";; \
-    *) echo 2>/dev/null >>"$3.failed"; [ -z "$5" ] || { \
+    etch_resume() { case $etch_options in *e*) set -e;; esac; return "$etch_last"; }; \
+    etch_call() { shift; "$@"; }; \
+    etch_ask() { etch_call "$@" && set -- "$1" 0 || set -- "$1" "$?"; \
+    echo "$2" 2>/dev/null >|"$1.answer" || :; return "$2"; }; \
+    etch_in() { case " $2 " in *" $1 "*) return 0;; esac; return 1; }; \
+    etch_left() { if [ -n "$etch_blind" ]; then ! (echo) 2>/dev/null; else [ ! -s "$1" ]; fi; }; \
+    etch_end() { etch_answer=$etch_blind; \
+    [ ! -s "$3.answer" ] || { IFS= read etch_answer <"$3.answer"; true >|"$3.answer"; }; \
+    if [ -z "$3" ] || [ "$1" = 0 ]; then :; \
+    elif etch_in "$1" "$4" || { [ "$1" = 1 ] && etch_in "asked=$etch_answer" "$4"; }; then \
+    [ "$1" != 1 ] || true 2>/dev/null >>"$3.false"; \
+    elif ! { etch_in "$1" "$etch_closed" && etch_left "$3"; }; then \
+    echo 2>/dev/null >>"$3.failed"; [ -z "$5" ] || { \
     echo "$5 failed with status $1 inside a pipeline; to ignore the failure, write (PROGRAM || true)" >&2; \
-    kill -USR1 $$; };; esac; fi; \
-    [ -z "$2" ] || true 2>/dev/null >|"$2"; return $1; }; \
+    kill -USR1 "$$"; }; fi; \
+    [ -z "$2" ] || true 2>/dev/null >|"$2"; return "$1"; }; \
     etch_finish() { etch_status=$1; shift; for etch_file do if [ -s "$etch_file.failed" ]; then \
-    true >|"$etch_file.failed"; [ $etch_status != 0 ] || etch_status=1; fi; done; return $etch_status; };
+    true >|"$etch_file.failed"; [ "$etch_status" != 0 ] || etch_status=1; fi; done; return "$etch_status"; };
     """
 
-  package private(set) var text = Self.functions
+  /// The functions that keep the fallback after `||` from being stored together with a failed pipeline's output.
+  ///
+  /// - `etch_peek LAST` passes on the output, and copies its first byte to the file.
+  /// - `etch_settle LAST FILE…` is `etch_finish` for the status in LAST.status. It ends the line if output preceded a
+  ///   failure.
+  private static let fallbackFunctions = """
+    etch_peek() { command -p dd bs=1 count=1 2>/dev/null | command -p tee "$1"; command -p cat; }; \
+    etch_settle() { etch_peeked=$1; shift; IFS= read etch_status <"$etch_peeked.status" || kill -USR1 "$$"; \
+    etch_finish "$etch_status" "$@" || [ "$etch_status" = 141 ] || [ ! -s "$etch_peeked" ] || { \
+    echo "the pipeline failed after it had printed output, to which its fallback would be appended; \
+    to ignore a failure, write (PROGRAM || true) instead" >&2; kill -USR1 "$$"; }; return "$etch_status"; };
+    """
+
+  package private(set) var text = ""
   private let directory: String?
+  private let isStored: Bool
+  private let isJob: Bool
   private var files: [String] = []
   /// The files that show that a predicate had status 1, with its name.
   private var predicateFiles: [(path: String, name: String)] = []
+  /// The text to insert around the stages, and after that before the predicates, by byte offset.
+  private var insertions: [Int: String] = [:]
+  private var predicatePrefixes: [Int: String] = [:]
 
   /// Nil if the line has no pipeline to check.
   ///
   /// - Parameters:
-  ///   - isStored: true if `let` or `put` stores the output.
+  ///   - isStored: true if `let` or `put` stores the output, or `each` takes its items from it.
   ///   - isJob: true if etch waits for the line, although it ends in `&`.
   package init?(_ line: SystemLine, isStored: Bool, isJob: Bool = false) {
     let outline = line.outline
     let isAwaited = isJob || outline.waitsForBackground
     let pipelines = outline.pipelines.filter { pipeline in
-      // In `if PROGRAM | grep WORD`, the line asks only for the predicate's answer.
-      let reader = pipeline.stages.last.flatMap { outline.commands[$0.commands].last?.name }
-      let testsPredicate = pipeline.isHandled && Self.predicates.contains(reader ?? "")
-      return !testsPredicate && (isAwaited || !pipeline.isInBackground)
+      // In a further subshell, `jobs` would find no jobs.
+      let listsJobs = outline.commands[pipeline.stages[0].commands].contains { $0.name == "jobs" }
+      let needsCheck = !outline.testsPredicate(pipeline) || (isStored && pipeline.hasFallback)
+      return needsCheck && !listsJobs && (isAwaited || !pipeline.isInBackground)
     }
     guard outline.isReliable, !pipelines.isEmpty else { return nil }
+    self.isStored = isStored
+    self.isJob = isJob
     directory = UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")
-    var insertions: [Int: String] = [:]  // By byte offset.
-    for pipeline in pipelines {
-      // Without a directory, name files that can't be created.
-      let paths = pipeline.stages.dropLast().map { [directory] in "\(directory ?? "/dev/null")/\($0.range.upperBound)" }
-      files += paths
-      let pipes = paths.map { shellQuoted($0.utf8) }
-      let programs = pipeline.stages.map { outline.commands[$0.commands] }
-      // A printer is done at once. It excuses only SIGPIPE, so that the result of `false | true` isn't left to chance.
-      let isPrinter = programs.map { $0.allSatisfy { Self.printers.contains($0.name) } }
-      for (index, stage) in pipeline.stages.enumerated() {
-        let isLast = index == pipes.count
-        let ownNames = Self.ownNames(of: programs[index])
-        let names = ownNames.filter { !Self.printers.contains($0) && $0 != "read" && $0 != "" }
-        let name = Self.shownName(of: ownNames)
-        var allowed: [Int32] = isJob ? [128 + SIGTERM] : []  // Scripts stop their own servers with `!kill`.
-        if !isLast, isPrinter[index + 1] { allowed.append(128 + SIGPIPE) }
-        if !isLast, !names.isEmpty, names.allSatisfy(Self.predicates.contains) {
-          allowed.append(1)
-          if !pipeline.isHandled { predicateFiles.append((paths[index] + ".false", name)) }
-        }
-        // `2>/dev/null` says that the user expects a failure. The incomplete output must still not be stored,
-        // but a fallback after `||` must not be appended to it either.
-        let output = isLast || (stage.isSilenced && (!isStored || pipeline.isHandled)) ? "''" : pipes[index]
-        let input = index == 0 || isPrinter[index] ? "''" : pipes[index - 1]
-        let statuses = allowed.map(String.init).joined(separator: " ")
-        let arguments = "\(input) \(output) '\(statuses)' '\(pipeline.isHandled ? "" : name)'"
-        let finish = isLast ? "; etch_finish $? \(pipes.joined(separator: " ")); } " : ""
-        let begin = index == 0 ? " { etch_begin \(pipes.joined(separator: " "));" : ""
-        insertions[stage.range.lowerBound] = begin + " { set +e; ( etch_resume && :; "
-        insertions[stage.range.upperBound] = " ); etch_end $? \(arguments); } " + finish
-      }
-    }
+    for pipeline in pipelines { wrap(pipeline, of: outline) }
     var bytes = Array(line.text.utf8)
-    for (index, text) in insertions.sorted(by: { $0.key > $1.key }) { bytes.insert(contentsOf: text.utf8, at: index) }
-    text += String(decoding: bytes, as: UTF8.self)
+    for (index, text) in insertions.merging(predicatePrefixes, uniquingKeysWith: +).sorted(by: { $0.key > $1.key }) {
+      bytes.insert(contentsOf: text.utf8, at: index)
+    }
+    // Many programs also have status 1 for a closed pipe, but an error message must not pass for their result.
+    text = "etch_closed='\(Self.closedPipeStatuses)\(isStored ? "" : " 1")'; " + Self.functions
+    text += (isStored ? Self.fallbackFunctions : "") + String(decoding: bytes, as: UTF8.self)
+  }
+
+  private mutating func wrap(_ pipeline: SystemLineOutline.Pipeline, of outline: SystemLineOutline) {
+    // Without a directory, name files that can't be created.
+    let paths = pipeline.stages.map { [directory] in "\(directory ?? "/dev/null")/\($0.range.upperBound)" }
+    files += paths
+    let quoted = paths.map { shellQuoted($0.utf8) }
+    let pipes = quoted.dropLast().joined(separator: " ")
+    let programs = pipeline.stages.map { outline.commands[$0.commands] }
+    // A printer is done at once. It excuses only SIGPIPE, so that the result of `false | true` isn't left to chance.
+    let isPrinter = programs.map { $0.allSatisfy { Self.printers.contains($0.name) } }
+    let peeks = isStored && pipeline.hasFallback && directory != nil
+    for (index, stage) in pipeline.stages.enumerated() {
+      let isLast = index == paths.count - 1
+      let own = Self.ownCommands(of: programs[index])
+      let deciding = own.filter { !Self.printers.contains($0.name) && $0.name != "read" && $0.name != "" }
+      let name = Self.shownName(of: own.map(\.decidingName))
+      var allowed = isJob ? ["\(128 + SIGTERM)"] : []  // Scripts stop their own servers with `!kill`.
+      if !isLast, isPrinter[index + 1] { allowed.append("\(128 + SIGPIPE)") }
+      if !isLast, !deciding.isEmpty, deciding.allSatisfy(\.isPredicate) {
+        allowed.append(ask(deciding, writingTo: quoted[index]))
+        if !pipeline.isHandled { predicateFiles.append((paths[index] + ".false", name)) }
+      }
+      // `2>/dev/null` says that the user expects a failure. The incomplete output must still not be stored,
+      // but a fallback after `||` must not be appended to it either.
+      let isExcused = outline.testsPredicate(pipeline) || (stage.isSilenced && (!isStored || pipeline.isHandled))
+      let output = isLast || isExcused ? "''" : quoted[index]
+      let input = index == 0 || isPrinter[index] ? "''" : quoted[index - 1]
+      let arguments = "\(input) \(output) '\(allowed.joined(separator: " "))' '\(pipeline.isHandled ? "" : name)'"
+      let end =
+        if !isLast {
+          "}"
+        } else if peeks {
+          "echo \"$?\" >|\(quoted[index]).status; } | etch_peek \(quoted[index]); etch_settle \(quoted[index]) \(pipes); }"
+        } else {
+          "}; etch_finish \"$?\" \(pipes); }"
+        }
+      let begin = index == 0 ? " { etch_begin \(pipes);" : ""
+      insertions[stage.range.lowerBound] = begin + " { set +e; ( etch_resume && :; "
+      insertions[stage.range.upperBound] = " ); etch_end \"$?\" \(arguments); \(end) "
+    }
+  }
+
+  /// Makes the predicates record their status. Returns the entry for ALLOWED that excuses their "no".
+  private mutating func ask(_ predicates: [SystemCommand], writingTo file: String) -> String {
+    if predicates.contains(where: { $0.name == "[[" }) { return "1" }  // A function can't run this keyword.
+    for name in predicates.compactMap(\.call.first) {
+      predicatePrefixes[name.range.lowerBound, default: ""] += "etch_ask \(file) "
+    }
+    return "asked=1"
   }
 
   /// The name of a predicate before the last program that had status 1. Needs the line's files.
@@ -108,17 +160,17 @@ package struct PipelineCheck: Sendable {
   /// Call this when the line has ended.
   package func removeFiles() {
     for file in files {
-      for suffix in ["", ".false", ".failed"] { unlink(file + suffix) }
+      for suffix in ["", ".answer", ".false", ".failed", ".status"] { unlink(file + suffix) }
     }
     if let directory { rmdir(directory) }
   }
 
   /// The programs that decide a stage's status, without those that compute their arguments.
-  private static func ownNames(of commands: ArraySlice<SystemCommand>) -> [String] {
+  private static func ownCommands(of commands: ArraySlice<SystemCommand>) -> [SystemCommand] {
     let depth = commands.map(\.substitutionDepth).min()
-    let outermost = commands.filter { $0.substitutionDepth == depth }.map(\.name)
+    let outermost = commands.filter { $0.substitutionDepth == depth }
     // An assignment has no name, and takes its status from its substitution.
-    return outermost.contains("") ? commands.map(\.name) : outermost
+    return outermost.contains { $0.name.isEmpty } ? Array(commands) : outermost
   }
 
   /// A name that is safe within quotes. The arguments are left out, because they may contain a password.

@@ -18,10 +18,25 @@ package struct SystemCommand: Sendable {
     "env": "Cu", "exec": "a", "command": "", "setsid": "", "stdbuf": "eio",
   ]
 
+  /// The programs whose status 1 means "no match" or "false".
+  private static let predicates: Set = [
+    "grep", "egrep", "fgrep", "zgrep", "xzgrep", "pgrep", "rg", "ag", "ack", "pidof", "diff", "cmp", "test", "[", "[[",
+    "expr", "which",
+  ]
+  /// The launchers that pass on their program's status. `sudo` and `doas` also have status 1 if they fail themselves.
+  private static let transparentLaunchers: Set = ["env", "command", "nice", "timeout"]
+
   /// The words from the program's name on.
   package var call: ArraySlice<SystemToken> { words.drop { $0.assignedName != nil } }
 
   package var name: String { call.first?.programName ?? "" }
+
+  /// The program whose status the command has: `grep` in `env LC_ALL=C grep x`.
+  package var decidingName: String {
+    nestedCalls.compactMap(\.first?.programName).first { !Self.transparentLaunchers.contains($0) } ?? name
+  }
+
+  package var isPredicate: Bool { Self.predicates.contains(decidingName) }
 
   /// The call, and those that it leads to: `sudo -u me xargs rm`, `xargs rm` and `rm`.
   package var nestedCalls: [ArraySlice<SystemToken>] {

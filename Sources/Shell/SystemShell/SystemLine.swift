@@ -38,6 +38,34 @@ package struct SystemLine: Sendable {
   /// False for a plain `> FILE`, but true for `> FILE && PROGRAM`.
   package var runsPrograms: Bool { !isFileRedirection || outline.commands.count > 1 }
 
+  /// True if `>` or `>>` names anything but a device.
+  package var writesFile: Bool { outline.commands.flatMap { $0.targets() }.contains { !$0.text.hasPrefix("/dev/") } }
+
+  /// The first command of a line such as `cd build` or `X=1`, which changes nothing but its own shell; otherwise nil.
+  package var futileCommand: SystemCommand? {
+    let acting = commands.filter { !["exit", "true", "false", ":"].contains($0.name) }
+    return !writesFile && acting.allSatisfy(\.onlyChangesShell) ? acting.first : nil
+  }
+
+  /// True if the line may set the variable, as in `f=1`, `for f in` or `read f`, but not in `echo f=$f`.
+  package func sets(_ name: String) -> Bool {
+    func names(_ token: SystemToken) -> Bool {
+      let isAssigned = ["=", "+=", "["].contains { token.text.hasPrefix(name + $0) }
+      return isAssigned || token.text == name
+    }
+    let tokens = outline.tokens
+    guard outline.isReliable else { return tokens.contains(where: names) }
+    let setters: Set = [
+      "declare", "export", "getopts", "let", "local", "mapfile", "read", "readarray", "readonly", "typeset",
+    ]
+    return zip(tokens, tokens.dropFirst()).contains { ["for", "("].contains($0.text) && names($1) }
+      || outline.commands.contains { command in
+        let isSetter = setters.contains(command.name) || command.call.prefix(2).map(\.text) == ["printf", "-v"]
+        return (isSetter || command.call.isEmpty || command.words[0].text.hasPrefix(name + "+="))
+          && command.words.contains(where: names)
+      }
+  }
+
   package var isWait: Bool { outline.tokens.map(\.bareWord) == ["wait"] }
 
   /// The `&&`, `||` or `|` at the end; nil if there is none.
@@ -48,10 +76,17 @@ package struct SystemLine: Sendable {
 }
 
 extension SystemCommand {
+  fileprivate var onlyChangesShell: Bool {
+    if isInSubshell || words.isEmpty { return false }
+    // `eval` may run anything, and `read` waits for a line. Without operands, most of the others print their state.
+    let printsState = (call.count == 1 && name != "cd") || call.contains { $0.text == "-p" }
+    return call.isEmpty || (SystemLine.stateBuiltins.contains(name) && name != "eval" && name != "read" && !printsState)
+  }
+
   /// The words after `>` and, unless `onlyReplaced` is true, after `>>`.
   package func targets(onlyReplaced: Bool = false) -> [SystemToken] {
     redirections.filter { sign, _ in
-      let sign = sign.drop(while: \.isNumber)
+      let sign = sign.drop { $0.isNumber || $0 == "&" }
       return sign == ">" || sign == ">|" || (sign == ">>" && !onlyReplaced)
     }.map(\.target)
   }

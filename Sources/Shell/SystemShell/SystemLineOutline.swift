@@ -13,6 +13,8 @@ package struct SystemLineOutline: Sendable {
     package let stages: [Stage]
     /// True if the line tests the status with `||`, `!`, `if`, `while` or `until`.
     var isHandled = false
+    /// True if a command that may print something follows `||`.
+    var hasFallback = false
     var isInBackground = false
   }
 
@@ -68,8 +70,17 @@ package struct SystemLineOutline: Sendable {
     }
   }
 
-  /// Without `wait`, a background pipeline outlives the shell that should hear of its failure.
-  var waitsForBackground: Bool { commands.contains { $0.name == "wait" } }
+  /// Without `wait`, a background pipeline outlives the shell that should hear of its failure. One that the line may
+  /// kill doesn't count, because `$!` would name the subshell that checks it.
+  var waitsForBackground: Bool {
+    commands.contains { $0.name == "wait" }
+      && !tokens.contains { $0.text.split(whereSeparator: { !$0.isLetter }).contains("kill") }
+  }
+
+  /// True for `if PROGRAM | grep WORD`, where the line asks only for the predicate's answer.
+  func testsPredicate(_ pipeline: Pipeline) -> Bool {
+    pipeline.isHandled && pipeline.stages.last.flatMap { commands[$0.commands].last }?.isPredicate == true
+  }
 
   /// True if the line has a pipe whose programs can't be checked.
   package var hasUncheckedPipe: Bool {
@@ -152,7 +163,14 @@ package struct SystemLineOutline: Sendable {
     case "||":
       endPipeline()
       // `|| exit` asks for the failure to count.
-      if next?.bareWord != "exit" { updateList { $0.isHandled = true } }
+      guard next?.bareWord != "exit" else { break }
+      let mayPrint = !["true", ":", "break", "continue"].contains(next?.bareWord)
+      updateList { [commands, depth = level.command.substitutionDepth] pipeline in
+        pipeline.isHandled = true
+        // In `v=$(A | B) || v=0`, the fallback replaces the output.
+        let sharesOutput = commands[pipeline.stages[0].commands].last?.substitutionDepth == depth
+        if mayPrint, sharesOutput { pipeline.hasFallback = true }
+      }
     default:
       if outerLevels.isEmpty, exchange(&isInFirstList, with: false) { isBackground = sign == "&" && next == nil }
       endList(inBackground: sign == "&")

@@ -10,7 +10,7 @@ package struct SystemLineScanner {
 
   /// Longer operators come first.
   private static let operators = [
-    "<<<", "&&", "||", ";;", "|&", ">>", ">|", ">&", "<&", "<>", "<<", "|", "&", ";", "<", ">",
+    "<<<", "&>>", "&>", "&&", "||", ";;", "|&", ">>", ">|", ">&", "<&", "<>", "<<", "|", "&", ";", "<", ">",
   ].map { Array($0.utf8) }
 
   package private(set) var tokens: [SystemToken] = []
@@ -136,7 +136,9 @@ package struct SystemLineScanner {
 
   private mutating func readOperator(isRedirection: Bool) {
     let length = Self.operators.first { text[position...].starts(with: $0) }?.count ?? 1
-    guard isRedirection else { return add(.separator, length: length) }
+    guard isRedirection else {
+      return add(text[position...].starts(with: "&>".utf8) ? .redirection : .separator, length: length)
+    }
     if text[(position + 1)...].first == UInt8(ascii: "(") { return startSubstitution(.substitution, length: 2) }
     // A digit before the operator belongs to it, as in `2>`.
     guard let digit = word, digit.range.count == 1, Int(digit.text) != nil, digit.range.upperBound == position else {

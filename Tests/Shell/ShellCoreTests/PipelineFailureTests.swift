@@ -14,25 +14,34 @@ struct PipelineFailureTests {
     return outcome
   }
 
-  @Test(
-    arguments: [
-      "cat absent | tr -d x", "grep '[[:digit:]]' absent | sort", "false 'f()' | cat", "false $((1)) | cat",
-      "sh -c 'exit 1' --env test | gzip", "sh -c 'exit 1' grep | cat", "sh -c 'kill -PIPE $$' | cat",
-      "cat absent | head -1", "cat absent | sort | sed 1q", "false | true", "{ exit 3; } | cat", "exec false | cat",
-      "{ set -e; false; echo a; } | cat", "set -e; false | cat", #"echo "$(false | cat)""#, "echo `false | cat`",
-      "f() { false | cat; }; f", "case a in a|b) false | cat;; esac", "false | cat || exit", "false | cat & wait",
-      "for i in 1 2; do if [ $i = 1 ]; then yes; else false; fi | head -1; done", "true || true; false | cat",
-      "if true; then false | cat; fi", "{ grep -q a /dev/null; false; } | wc -l",
-      #"cat "absent$(grep a /dev/null)" | wc -l"#, "false | cat || false", "false | cat || { echo bad >&2; exit 1; }",
-    ], [Session.Mode.script, .prompt])
+  private static let failing = [
+    "cat absent | tr -d x", "grep '[[:digit:]]' absent | sort", "false 'f()' | cat", "false $((1)) | cat",
+    "sh -c 'exit 1' --env test | gzip", "sh -c 'exit 1' grep | cat", "sh -c 'kill -PIPE $$' | cat",
+    "cat absent | head -1", "cat absent | sort | sed 1q", "false | true", "{ exit 3; } | cat", "exec false | cat",
+    "{ set -e; false; echo a; } | cat", "set -e; false | cat", #"echo "$(false | cat)""#, "echo `false | cat`",
+    "f() { false | cat; }; f", "case a in a|b) false | cat;; esac", "false | cat || exit", "false | cat & wait",
+    "for i in 1 2; do if [ $i = 1 ]; then yes; else false; fi | head -1; done", "true || true; false | cat",
+    "if true; then false | cat; fi", "{ grep -q a /dev/null; false; } | wc -l",
+    #"cat "absent$(grep a /dev/null)" | wc -l"#, "false | cat || false", "false | cat || { echo bad >&2; exit 1; }",
+    // The reader has finished, but the status is not that of a closed pipe.
+    "(yes; exit 2) | head -1", "(yes; exit 1) | head -1",
+    // The predicate has not run, or its launcher may have failed.
+    "grep x < absent | wc -l", "{ grep x; } < absent | wc -l", "grep x /dev/null > absent/f | wc -l",
+    "for f in /dev/null absent; do grep x < $f | wc -l; done", "sudo() { false; }; sudo grep x | wc -l",
+    "bzgrep() { false; }; bzgrep x | wc -l", "IFS=0123456789; false | cat; echo after",
+    // The output of the failed pipeline would precede the fallback.
+    "cat absent | wc -l || echo 0", "(cat absent | wc -l || echo 0) | tr -d ' '", "echo a | grep -c b || echo 0",
+  ]
+
+  @Test(arguments: failing, [Session.Mode.script, .prompt])
   func fails(line: String, mode: Session.Mode) async throws {
     let outcome = try await run("let v = !\(line)", in: mode)
     #expect(outcome.status == 1, "\(outcome)")
   }
 
-  @Test(arguments: [
+  private static let succeeding = [
     ("yes | head -1", "y"), ("yes | cat | sed 1q", "y"), ("yes | sh -c 'read x; echo $x'", "y"), ("yes | true", ""),
-    ("cat /dev/urandom | LC_ALL=C tr -dc a | head -c 8", "aaaaaaaa"), ("(yes; exit 3) | head -1", "y"),
+    ("cat /dev/urandom | LC_ALL=C tr -dc a | head -c 8", "aaaaaaaa"), ("(yes; exit 23) | head -1", "y"),
     ("echo a | LC_ALL=C /usr/bin/grep b | wc -l | tr -d ' '", "0"), ("(echo a | grep b || true) | cat", ""),
     ("for f in a b; do [ $f = a ] && echo $f; done | sort", "a"), ("false | cat || echo no", "no"),
     ("if false | cat; then echo yes; else echo no; fi", "no"), ("false | cat && echo yes || echo no", "no"),
@@ -44,17 +53,26 @@ struct PipelineFailureTests {
     ("! false | false", ""), ("sh -c 'false | cat'", ""),
     ("false; echo $? | cat", "1"), ("set -- a; echo $1 $# | cat # | false", "a 1"), ("echo 'a|b' \\| | cat", "a|b |"),
     ("for f do false; done | cat", ""), ("echo a | { read x; echo $x; }|(cat)", "a"),
-  ])
+    ("echo a | env LC_ALL=C nice timeout 9 grep b | wc -l | tr -d ' '", "0"),
+    ("grep x < /dev/null | wc -l | tr -d ' '", "0"), ("X=1 expr length $(printenv X || echo ab) | cat", "2"),
+    ("echo a | A=1 grep a | B=2 env printenv B | cat", "2"), ("(cat absent || true) | wc -l | tr -d ' '", "0"),
+    ("(echo a; false) | cat || true", "a"), ("v=$(false | wc -l) || v=none; echo $v", "none"),
+    ("echo abc | cat || echo none", "abc"), ("echo a | (exit 7) || echo $?", "7"),
+    ("(yes | cat || echo none >&2) | head -1", "y"),
+  ]
+
+  @Test(arguments: succeeding)
   func succeeds(line: String, value: String) async throws {
     let outcome = try await run("let v = !\(line)\nlet v")
     #expect(outcome.status == 0 && outcome.output == value + "\n", "\(outcome)")
   }
 
-  @Test(
-    "Some failures are excused only if the output is not stored",
-    arguments: [
-      "cat absent 2>/dev/null | cat", "echo a | grep b | cat", #"echo `echo \\a` | false | cat"#, "false | cat & true",
-    ])
+  private static let failingIfStored = [
+    "cat absent 2>/dev/null | cat", "echo a | grep b | cat", #"echo `echo \\a` | false | cat"#, "false | cat & true",
+    "(yes; exit 1) | head -1", "cat absent | wc -l || echo 0",
+  ]
+
+  @Test("Some failures are excused only if the output is not stored", arguments: failingIfStored)
   func stored(line: String) async throws {
     #expect(try await run("!\(line)").status == 0)
     #expect(try await run("let v = !\(line)").status != 0)
@@ -90,9 +108,46 @@ struct PipelineFailureTests {
   @Test("Without a temporary directory, a failure still counts and head still works")
   func withoutTemporaryFiles() async throws {
     let output = try await runInShell(
-      "export TMPDIR=/nonexistent; for p in yes false; do etch --nodes 1 -c \"!$p | head -1\" 2>/dev/null; echo $?; done"
-    )
-    #expect(output.text == "y\n0\n1\n", "\(output)")
+      #"""
+      export TMPDIR=/nonexistent
+      for p in yes '(yes; exit 1)' false; do etch --nodes 1 -c "!$p | head -1" 2>/dev/null; echo $?; done
+      """#)
+    #expect(output.text == "y\n0\ny\n0\n\n1\n", "\(output)")
+  }
+
+  @Test("The check leaves a line's jobs alone, and works if SIGUSR1 is ignored")
+  func jobs() async throws {
+    let output = try await runInShell(
+      #"""
+      etch --nodes 1 -c '!true | sleep 600 & kill $!; wait; echo ended' 2>/dev/null | cat
+      etch --nodes 1 -c '!sleep 600 & jobs -p | xargs kill; wait; echo ended' 2>/dev/null | cat
+      trap '' USR1; etch --nodes 1 -c '!false | cat; echo after' 2>/dev/null; echo $?
+      """#)
+    #expect(output.text == "ended\nended\n1\n", "\(output)")
+  }
+
+  @Test("Without Bash, the same pipelines fail and succeed", arguments: ["dash", "busybox"])
+  func withoutBash(shell: String) async throws {
+    var random = SeededGenerator(seed: TestSeed.make())
+    let models = (0..<TestTier.count(everyday: 10, merge: 100)).map { _ in Model(isStored: true, using: &random) }
+    let stored =
+      (Self.failing + Self.failingIfStored).map { ($0, true) }
+      + models.map { ("echo a | " + $0.programs.joined(separator: " | "), $0.mustFailIfStored) }
+    let lines =
+      stored.map { line, fails in "\(fails ? "assert --fails " : "")let v = !\(line)" }
+      + Self.succeeding.map { "let v = !\($0)\nput /v $v\nassert value(/v) = '\($1)'" }
+      + Self.failingIfStored.map { "!\($0)" } + ["!test -z \"${BASH_VERSION-}\""]
+    let folder = TemporaryFolder()
+    // These two are refused as misuse, which `assert --fails` doesn't accept.
+    try folder.write(lines.filter { !$0.contains(/fails .*(& true|\\a`)/) }.joined(separator: "\n") + "\n", to: "lines")
+    let output = try await folder.bash(
+      """
+      command -v \(shell) > /dev/null || exit 77
+      mkdir bin; ln -s /usr/bin/* bin; rm -f bin/bash bin/sh; ln -s "$(command -v \(shell))" bin/sh
+      cat lines | PATH=$PWD/bin "$ETCH" --nodes 1 2>&1
+      """)
+    if output.status == 77 { try Test.cancel("\(shell) is not installed") }
+    #expect(output.status == 0, "\(output.text.suffix(500))")
   }
 
   @Test(

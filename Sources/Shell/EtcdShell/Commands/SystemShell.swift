@@ -7,8 +7,9 @@ extension Command {
     "!", group: .session, summary: "Runs a command in the system shell",
     parameters: [Parameter("line", .text)],
     details: """
-      Everything after the ! is passed unchanged to `sh`, which interprets any quotes, pipes, redirections and
-      variables. To store the output in a variable, use `let`, as in `let day = !date +%F`.
+      Everything after the ! goes to Bash, or to `sh` if Bash is not installed. That shell interprets any quotes,
+      pipes, redirections and variables. Each line gets a new shell, so write `!cd build && make` on one line. To store
+      the output in a variable, use `let`, as in `let day = !date +%F`.
 
       In a script, `!PROGRAM &` runs a program in the background. `!wait` waits for all such programs. The script fails if
       one of them fails.

@@ -24,8 +24,7 @@ extension Binder {
   {
     // A pipeline takes the status of its last program. With `cat` there, a `grep` without a match is no failure.
     let source = try bind(&simple) { line in
-      PipelineCheck.predicates.contains(line.outline.commands.last?.name ?? "")
-        ? SystemLine(line.text + "| command -p cat") : line
+      line.outline.commands.last?.isPredicate == true ? SystemLine(line.text + "| command -p cat") : line
     }
     if let mistake { throw mistake }
     let each = consumer.call.first

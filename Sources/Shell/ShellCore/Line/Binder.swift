@@ -63,8 +63,11 @@ struct Binder {
     if command.runsSystemLine, simple.redirections.isEmpty {
       parsed.words[0].bytes = Array(editing(SystemLine(parsed.words[0].text)).text.utf8)
     }
-    if let line = parsed.systemLine, let variables = expander?.variables, !variables.values.isEmpty {
+    if let line = parsed.systemLine, let variables = expander?.variables {
       record(line.mistake(with: variables, at: simple.redirections.words.last ?? simple.words.last))
+    }
+    if command.runsSystemLine, let futile = parsed.systemLine?.futileCommand {
+      record(.futile(futile.name, at: simple.words[0]))
     }
     return parsed
   }
@@ -172,13 +175,6 @@ struct Binder {
     if output.kind != .pipe, let file = output.words.first { record(emptyVariable(inFileName: file)) }
     var line = editing(output.line)
     line.isFromAlias = output.sign.isFromAlias
-    if let variables = expander?.variables, let name = line.unknownName(in: variables) {
-      record(
-        .badArguments(
-          "there is no variable \(name), so the file would have another name",
-          remedy: variables.advice(forUnknown: name),
-          at: output.words.first { $0.references.contains { $0.name == name } } ?? output.words.first))
-    }
     return Redirection(
       input: input,
       output: .init(line: line, sign: output.sign, kind: output.kind, refusal: simple.problem(.forbidsPrograms)))
@@ -219,6 +215,20 @@ extension Word {
 }
 
 extension ShellError {
+  /// - Parameter builtin: empty for an assignment.
+  fileprivate static func futile(_ builtin: String, at word: Word) -> ShellError {
+    let remedy =
+      switch builtin {
+      case "cd", "pushd": "join the commands that need it, as in `!cd build && make`"
+      case ".", "source": "join the commands that need it, as in `!. ./env && make`; to run a script, use `!bash FILE`"
+      case "", "export": "to give later programs a variable, use `let NAME = echo VALUE` or `let NAME = !PROGRAM`"
+      default: "join the commands that need it, as in `!\(builtin) … && PROGRAM`"
+      }
+    return .badArguments(
+      "\(builtin.isEmpty ? "the assignment" : "`\(builtin)`") would have no effect on later lines",
+      cause: "each ! line runs in a new shell", remedy: remedy, at: word)
+  }
+
   fileprivate static func malformedAssignment(at word: Word) -> ShellError {
     .badArguments(
       "expected `let NAME = COMMAND`, with spaces around the =",

@@ -3,7 +3,7 @@
 package struct LineContext: Sendable {
   package enum Syntax: Sendable {
     case own
-    /// Written for Bash, as `etch get /a` or `etcdctl get /a`. Bash runs its pipes.
+    /// Written for Bash, as `etch get /a` or `etcdctl get /a`.
     case etchInBash, etcdctlInBash
   }
 

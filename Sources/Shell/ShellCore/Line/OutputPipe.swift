@@ -11,8 +11,6 @@ import SystemShell
 struct OutputPipe: Sendable {
   private typealias Canceller = TaskCanceller<Void, any Error>
 
-  private static let isBashInstalled = ChildProcess.isInstalled("bash")
-
   private let effects: Effects
   private let context: LineContext
   private let line: SystemLine
@@ -86,7 +84,6 @@ struct OutputPipe: Sendable {
   private func makeSink(running text: String, with variables: [(String, String)], cancelling canceller: Canceller)
     -> ProgramOutput
   {
-    let shell = context.syntax != .own && Self.isBashInstalled ? "bash" : "sh"
     // If a program such as `head` exits first, cancel the command at its next output, as SIGPIPE would, unless it
     // changes the cluster or runs a finite script. Cancel a watch at once, since its next event may never come.
     let isEndless = effects.contains(.keepsRunning)
@@ -99,7 +96,7 @@ struct OutputPipe: Sendable {
         return file
       }
       return PipedProgram(
-        [shell, "-c", text], adding: variables, for: session.programOwner, output: output, onExit: onExit)
+        SystemLine.shell(running: text), adding: variables, for: session.programOwner, output: output, onExit: onExit)
     } onExit: { hasUnreadOutput in
       if isCancellable, hasUnreadOutput || isEndless { canceller.cancel() }
     }

@@ -30,19 +30,12 @@ extension SystemLine {
     return path.contains(where: specialCharacters.utf8.contains) ? nil : String(validating: path, as: UTF8.self)
   }
 
-  /// The first variable in a target's name that is not set.
-  func unknownName(in variables: Variables) -> String? {
-    let targets = outline.commands.flatMap { $0.targets() }.filter { !$0.isComputed }
-    return targets.flatMap(\.variables).map(\.name).first { isUnset($0, variables) }
-  }
-
-  /// The error for a mistyped variable, which the system shell would take for an empty one, or for an unquoted item of
+  /// The error for an unset variable, which the system shell would take for an empty one, or for an unquoted item of
   /// `each`, which it would split and match against file names.
   func mistake(with variables: Variables, at word: Word?) -> ShellError? {
-    if let name = unsetNames(variables).first(where: { variables.name(similarTo: $0) != nil }) {
-      return .badArguments(
-        "there is no variable \(name)",
-        remedy: "\(variables.advice(forUnknown: name)); if it may be unset, write ${\(name)-}", at: word)
+    // The variables that lead a program to an embedded node are known only when the line runs.
+    if let name = unsetNames(variables).first(where: { !Session.mayGivePrograms($0) }) {
+      return variables.error(forUnsetInProgram: name, at: word)
     }
     guard let name = outline.tokens.flatMap(\.unquotedNames).first(where: { variables.items[$0] != nil }) else {
       return nil
@@ -52,25 +45,30 @@ extension SystemLine {
       remedy: "write \"$\(name)\" in double quotes", at: word)
   }
 
-  /// The names of the `$NAME`s that nothing sets, and that have no default.
+  /// The names of the plain `$NAME`s that neither etch, the environment, the system shell nor the line itself sets.
   func unsetNames(_ variables: Variables) -> [String] {
     // These builtins may set any variable.
     if outline.commands.contains(where: { [".", "eval", "source"].contains($0.name) }) { return [] }
-    let names = outline.tokens.flatMap(\.variables).filter { $0.range.count > $0.name.utf8.count }.map(\.name)
-    return names.filter { isUnset($0, variables) }
+    let uses = outline.tokens.flatMap(\.variables)
+    // A line with `${NAME-}` or a similar form has allowed for an unset variable.
+    let optional = uses.filter { $0.range.count <= $0.name.utf8.count }.map(\.name)
+    return uses.map(\.name).filter { name in
+      variables.valueForPrograms(name) == nil && !optional.contains(name) && !Self.isSetByShell(name) && !sets(name)
+    }
   }
 
-  /// True if the variable is set neither by etch, the environment, the system shell nor the line itself.
-  private func isUnset(_ name: String, _ variables: Variables) -> Bool {
-    let setByShell = ["EUID", "HOSTNAME", "IFS", "OLDPWD", "PPID", "PWD", "RANDOM", "REPLY", "SECONDS", "UID"]
-    // A name that also appears without `$`, as in `f=1` or `for f in`, is assumed to be set by the line.
-    return variables.valueForPrograms(name) == nil && !setByShell.contains(name)
-      && !outline.tokens.contains { ($0.assignedName ?? $0.bareWord) == name }
+  private static func isSetByShell(_ name: String) -> Bool {
+    let inAnyShell = ["IFS", "OLDPWD", "OPTARG", "OPTIND", "PATH", "PPID", "PWD"]
+    let inBash = [
+      "_", "EPOCHREALTIME", "EPOCHSECONDS", "EUID", "FUNCNAME", "GROUPS", "HOSTNAME", "HOSTTYPE", "LINENO", "MACHTYPE",
+      "OSTYPE", "PIPESTATUS", "RANDOM", "REPLY", "SECONDS", "SHELL", "SHLVL", "SRANDOM", "TERM", "UID",
+    ]
+    return inAnyShell.contains(name) || (runsInBash && (inBash.contains(name) || name.hasPrefix("BASH")))
   }
 
   /// True if the line was generated for `> FILE` or `>> FILE`, and that file is known to be unwritable.
   func isFileUnwritable(with variables: Variables) -> Bool {
-    guard isFileRedirection, unknownName(in: variables) == nil, let first = commands.first else { return false }
+    guard isFileRedirection, let first = commands.first else { return false }
     return first.targets().compactMap { $0.path(with: variables) }.contains { path in
       // Give up on devices, and on names that the system shell may expand further.
       if path.hasPrefix("/dev/") || path.contains(where: "~*?[{".contains) { return false }
@@ -96,6 +94,12 @@ extension SystemToken {
 }
 
 extension Variables {
+  func error(forUnsetInProgram name: String, at word: Word?) -> ShellError {
+    .badArguments(
+      "there is no variable \(name)", remedy: "\(advice(forUnknown: name)); if it may be unset, write ${\(name)-}",
+      at: word)
+  }
+
   /// The shell command that opens the file `$1`. As in git, VISUAL or EDITOR is the start of that command, so it may
   /// have flags and quotes.
   package var editor: String {

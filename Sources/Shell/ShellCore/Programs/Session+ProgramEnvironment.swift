@@ -52,11 +52,17 @@ extension Session {
   }
 
   func programVariables(for line: SystemLine) throws(ShellError) -> [(String, String)] {
-    if !variables.withdrawn.isEmpty, let name = line.unsetNames(variables).first(where: variables.withdrawn.contains) {
-      throw .badArguments("there is no variable \(name)", cause: "the `let` that was to set it has failed")
+    let endpointVariables = endpointVariables
+    for name in line.unsetNames(variables) where Self.mayGivePrograms(name) {
+      guard endpointVariables.contains(where: { $0.0 == name }) else {
+        throw variables.error(forUnsetInProgram: name, at: nil)
+      }
     }
     return try variables.forPrograms(in: line.text) + endpointVariables
   }
+
+  /// True for a name that may be among the ``endpointVariables``.
+  static func mayGivePrograms(_ name: String) -> Bool { name == endpointsVariable || name.hasPrefix("ETCDCTL_") }
 
   /// True if one of `endpoints` belongs to this session's cluster. Over SSH, addresses local to the host don't count.
   func isReached(at endpoints: [String]) -> Bool {

@@ -3,6 +3,15 @@ import ShellSyntax
 import ShellTerminal
 import SystemShell
 
+extension SystemLine {
+  static let runsInBash = ChildProcess.isInstalled("bash")
+
+  /// The program and arguments that run a text in the system shell. With `-p`, Bash ignores BASH_ENV and SHELLOPTS.
+  static func shell(running text: String) -> [String] {
+    runsInBash ? ["bash", "--norc", "-p", "-c", text, "bash"] : ["sh", "-c", text, "sh"]
+  }
+}
+
 extension Invocation {
   /// Runs a line in the system shell, which takes over the terminal meanwhile.
   ///
@@ -27,7 +36,7 @@ extension Session {
     return owner
   }
 
-  /// Runs a line with `sh`, printing on `output` if there is one, and returns its exit status.
+  /// Runs a line in the system shell, printing on `output` if there is one, and returns its exit status.
   package func run(
     _ line: SystemLine, _ arguments: [String] = [], printingOn output: Console? = nil
   ) async throws(ShellError) -> Int32 {
@@ -42,7 +51,7 @@ extension Session {
     console.lendTerminal()
     defer { console.takeTerminalBack() }
     let child = try ChildProcess.start(
-      ["sh", "-c", check?.text ?? line.text, "sh"] + arguments, adding: variables, for: programOwner,
+      SystemLine.shell(running: check?.text ?? line.text) + arguments, adding: variables, for: programOwner,
       printingOn: output, withErrors: false, input: programInput)
     // At the prompt, the terminal sends Ctrl-C to the program, which decides what it means.
     let status = conventions.survivesInterrupts ? await child.wait() : await child.waitOrStop()
@@ -56,7 +65,8 @@ extension Session {
     // The wrapping shell waits for the program in order to report its status. It ignores Ctrl-C, because etch stops it,
     // and closes its own output, so that only the program can keep etch's output open.
     let text = "trap '' INT; \(check?.text ?? line.text)\nexec >/dev/null 2>&1; wait $!"
-    let child = try ChildProcess.start(["sh", "-c", text], adding: variables, for: programOwner, input: .nothing)
+    let child = try ChildProcess.start(
+      SystemLine.shell(running: text), adding: variables, for: programOwner, input: .nothing)
     // Messages show only the program's name, because the arguments may contain a password.
     let name = line.commands.compactMap(\.call.first).first?.text ?? "sh"
     let place = script[\.place].map { " (\($0.name):\($0.line))" } ?? ""

@@ -19,8 +19,6 @@ package struct Variables: Sendable {
   private var openEnded: Set<String> = []
   /// The variables that may need hiding, with the reasons: credentials, and values computed from credentials or keys.
   package private(set) var traced: [String: TracedValue] = [:]
-  /// The variables whose `let` has failed. The system shell would take them for empty ones.
-  private(set) var withdrawn: Set<String> = []
   /// The variables that hold an item of `each`.
   private(set) var items: [String: ItemKind] = [:]
   /// True in a check of a script, where made-up values stand for the results of `let`.
@@ -74,10 +72,8 @@ package struct Variables: Sendable {
 
   /// Unsets a variable whose `let` has failed, so that later lines can't use an old value.
   mutating func remove(_ name: String) {
-    for name in [name, "\(name)_revision"] {
-      values[name] = nil
-      withdrawn.insert(name)
-    }
+    values[name] = nil
+    values["\(name)_revision"] = nil
     parameters.remove(name)
   }
 
