@@ -13,6 +13,9 @@ package enum Scope {
   package static let exclusions = Flag.bytes(
     "exclude", "leave out the keys and directories that match this pattern, as in `find`; may be repeated"
   ).withPlaceholder("PATTERN")
+  package static let optionalExclusions = Flag.bytes(
+    "exclude-optional", "like --exclude, for a pattern that may match nothing, even if it resembles a name"
+  ).withPlaceholder("PATTERN")
 }
 
 /// The two meanings of `--rev`. Forms such as `-3` and `now` are resolved to a number before the command runs.

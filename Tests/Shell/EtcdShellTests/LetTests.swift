@@ -52,7 +52,7 @@ struct LetTests {
     ])
   func refused(value: String, cause: String) async throws {
     for line in ["!test \"$big\"", "get /big | grep ${big}", "!test ${#big} = 3"] {
-      let script = "put /big \(value)\nlet big = get /big\n!true $bigger\n\(line)\n"
+      let script = "put /big \(value)\nlet big = get /big\n!true ${bigger-}\n\(line)\n"
       let (status, _, errors) = try await runScript(script)
       #expect(
         status == 1 && errors.hasPrefix("script:4:1: cannot pass the variable big to an external program\n"),

@@ -27,7 +27,7 @@ extension Command {
     flags: [Scope.prefix, NewestOptions.after],
     examples: ["put /app/port 8080", "newest /app"], effects: .readsKeys, options: NewestOptions.self
   ) { options, invocation in
-    var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 0)), keysOnly: true)
+    var pages = try await invocation.scan(KeyRange(prefix: invocation.prefix(at: 0)), keysOnly: true)
     var newest: KeyValue?
     while let page = try await pages.next() {
       for kv in page where kv.modRevision > newest?.modRevision ?? options.revision { newest = kv }

@@ -1,6 +1,7 @@
 import Essentials
 
-/// A glob for keys: `*` matches any text without a slash, `?` one byte, `[a-z]` one byte of a set, and `\*` a star.
+/// A glob for keys: `*` matches any text without a slash, `**` any text, `?` one byte, `[a-z]` one byte of a set, and
+/// `\*` a star. `/**/` also matches a single slash.
 ///
 ///     pattern     matches                 compared with
 ///     port        /port  /app/port        the last segment
@@ -11,7 +12,17 @@ package struct KeyPattern: Sendable {
     case byte(UInt8)
     case anyByte
     case star
+    case anyText
+    /// `**/` at the start of a segment: any number of whole segments, or none.
+    case anyDirectories
     case set([ClosedRange<UInt8>], isNegated: Bool)
+
+    var mayBeEmpty: Bool {
+      switch self {
+      case .star, .anyText, .anyDirectories: true
+      case .byte, .anyByte, .set: false
+      }
+    }
   }
 
   /// Matching works on raw bytes, because indexing `Data` is slow.
@@ -41,20 +52,35 @@ package struct KeyPattern: Sendable {
   }
 
   package init(_ text: [UInt8]) {
+    parts = Self.parts(of: text)
+    if parts.first == .byte(DirectoryPath.separator) { return }
+    if parts.contains(.anyText) || parts.contains(.anyDirectories) {
+      parts.insert(.anyDirectories, at: 0)
+    } else {
+      segments = parts.count { $0 == .byte(DirectoryPath.separator) } + 1
+    }
+  }
+
+  private static func parts(of text: [UInt8]) -> [Part] {
     var parts: [Part] = []
     var rest = text[...]
     while let byte = rest.popFirst() {
       switch byte {
-      case UInt8(ascii: "*"): if parts.last != .star { parts.append(.star) }
+      case UInt8(ascii: "*") where rest.first == byte:
+        rest = rest.drop { $0 == byte }
+        let beginsSegment = [nil, .byte(DirectoryPath.separator), .anyDirectories].contains(parts.last)
+        // A final slash stays, because it selects directories.
+        let isWholeSegment = beginsSegment && rest.first == DirectoryPath.separator && rest.count > 1
+        if isWholeSegment { rest.removeFirst() }
+        parts.append(isWholeSegment ? .anyDirectories : .anyText)
+      case UInt8(ascii: "*"): parts.append(.star)
       case UInt8(ascii: "?"): parts.append(.anyByte)
       case UInt8(ascii: "\\") where !rest.isEmpty: parts.append(.byte(rest.removeFirst()))
       case UInt8(ascii: "["): parts.append(Self.set(&rest) ?? .byte(byte))
       default: parts.append(.byte(byte))
       }
     }
-    self.parts = parts
-    let slashes = parts.count { $0 == .byte(DirectoryPath.separator) }
-    segments = parts.first == .byte(DirectoryPath.separator) ? nil : slashes + 1
+    return parts
   }
 
   /// A pattern that matches from the first byte, even if that is not a slash.
@@ -64,10 +90,8 @@ package struct KeyPattern: Sendable {
   ///   - crossesSlashes: lets wildcards match slashes too, as in Redis.
   package init(wholeKey text: [UInt8], in directory: [UInt8] = [], crossesSlashes: Bool = false) {
     let literal = text.starts(with: directory) ? directory : []
-    self.init(Array(text.dropFirst(literal.count)))
-    parts.insert(contentsOf: literal.map(Part.byte), at: 0)
+    parts = literal.map(Part.byte) + Self.parts(of: Array(text.dropFirst(literal.count)))
     if crossesSlashes { separator = nil }
-    segments = nil
   }
 
   /// Reads the set after a `[`; nil if it is never closed.
@@ -117,35 +141,38 @@ package struct KeyPattern: Sendable {
     return matches(key) ? key : nil
   }
 
-  /// Matches each `*` with as little as possible, and extends it when the rest doesn't match.
+  /// Matches each `*` and `**` with as little as possible, and extends it when the rest doesn't match.
   private func matchesWhole(_ key: Bytes) -> Bool {
     var position = key.startIndex
     var part = 0
-    /// The last `*`, and the position where the text after it was tried.
-    var retry: (part: Int, position: Int)?
+    /// The last `*` and the last `**`, each with the position where the text after it was tried.
+    var retry, deepRetry: (part: Int, position: Int)?
     while position < key.endIndex {
-      if part < parts.count, case .star = parts[part] {
-        retry = (part, position)
+      if part < parts.count, parts[part].mayBeEmpty {
+        if case .star = parts[part] { retry = (part, position) } else { (retry, deepRetry) = (nil, (part, position)) }
         part += 1
       } else if part < parts.count, matches(key[position], parts[part]) {
         position += 1
         part += 1
       } else if let last = retry, key[last.position] != separator {
-        retry = (last.part, last.position + 1)
-        position = last.position + 1
-        part = last.part + 1
+        (part, position) = (last.part, last.position + 1)
+      } else if let last = deepRetry {
+        let end =
+          parts[last.part] == .anyText ? last.position : key[last.position...].firstIndex(of: DirectoryPath.separator)
+        guard let end else { return false }
+        (part, position) = (last.part, end + 1)
       } else {
         return false
       }
     }
-    return parts[part...].allSatisfy { $0 == .star }
+    return parts[part...].allSatisfy(\.mayBeEmpty)
   }
 
   private func matches(_ byte: UInt8, _ part: Part) -> Bool {
     switch part {
     case .byte(let expected): byte == expected
     case .anyByte: byte != separator
-    case .star: false
+    case .star, .anyText, .anyDirectories: false
     case .set(let ranges, let isNegated):
       byte != separator && ranges.contains { $0.contains(byte) } != isNegated
     }

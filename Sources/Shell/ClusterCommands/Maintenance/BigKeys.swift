@@ -21,7 +21,7 @@ extension Command {
   ) { invocation in
     let limit = Int(clamping: try invocation.count(keyLimit))
     let range = KeyRange(prefix: invocation.prefix(at: 0))
-    var pages = invocation.scan(range)
+    var pages = try await invocation.scan(range)
     var largest: [(size: Int, kv: KeyValue)] = []
     var count = 0
     var size = 0

@@ -12,6 +12,7 @@ struct RangeReader {
   func read(_ request: RangeRequest, passingPagesTo receive: (RangeResponse) async throws -> Void) async throws
     -> RangeResponse
   {
+    try await invocation.checkExclusions(in: request.range, at: request.revision)
     if canReadInPages(request) { return try await readPages(of: request, receive) }
     if !invocation.filter.isEmpty { return try await readFiltered(request) }
     if isStreamed { return try await invocation.etcd.rangeInParts(request) }

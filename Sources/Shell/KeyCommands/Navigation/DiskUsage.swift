@@ -42,7 +42,7 @@ extension Command {
     }
     var encryption = EncryptionTally()
     if options.measuresSizes || !invocation.filter.isEmpty {
-      var scan = invocation.scan(KeyRange(prefix: prefix), keysOnly: !options.measuresSizes)
+      var scan = try await invocation.scan(KeyRange(prefix: prefix), keysOnly: !options.measuresSizes)
       try await scan.measure(below: prefix, take) { page in
         if options.measuresSizes { for kv in page { encryption.add(kv) } }
       }

@@ -30,7 +30,7 @@ extension Command {
     var listing = Listing(["key"], by: invocation)
     var exclusions = filter
     exclusions.patterns = []  // The scan only excludes. The loop matches the patterns, so that * can match slashes.
-    var pages = invocation.scan(
+    var pages = try await invocation.scan(
       KeyRange(prefix: isPattern ? pattern.head : text), exclusions, keysOnly: true)
     while let page = try await pages.next() {
       for kv in page where !isPattern || pattern.matches(kv.key) || filter.match(in: kv.key) != nil {

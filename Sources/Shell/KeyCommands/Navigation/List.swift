@@ -59,7 +59,7 @@ extension Command {
     let listsAll = invocation[isRecursive] || invocation[Scope.prefix]
     var isEmpty = true
     if listsAll || !filter.isEmpty {
-      var pages = invocation.scan(KeyRange(prefix: prefix), filter, keysOnly: true)
+      var pages = try await invocation.scan(KeyRange(prefix: prefix), filter, keysOnly: true)
       var previousEntry: Data?
       var keysInEntry = 0
       while let page = try await pages.next() {
@@ -126,7 +126,7 @@ extension Invocation {
     if personReadsResults, await !canRead(KeyRange(prefix: DirectoryPath.prefix(of: directory))) {
       throw EtcdError.permissionDenied
     }
-    if isGiven(Scope.exclusions) { throw noMatch(for: Word(Array(directory))) }
+    if hasExclusions { throw noMatch(for: Word(Array(directory))) }
     throw await missingKey(directory, at: found.revision, isDirectory: true)
   }
 }

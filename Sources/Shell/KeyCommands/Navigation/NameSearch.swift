@@ -28,7 +28,7 @@ struct NameSearch {
     var previous = prefix  // The previous key, whose directories have already been visited.
     // Scan only the keys that begin with `pattern.head`, its text before any wildcard, if they lie within the prefix.
     let isNarrower = !ignoresCase && pattern.head.starts(with: prefix)
-    var pages = invocation.scan(KeyRange(prefix: isNarrower ? pattern.head : prefix), keysOnly: true)
+    var pages = try await invocation.scan(KeyRange(prefix: isNarrower ? pattern.head : prefix), keysOnly: true)
     while let page = try await pages.next() {
       for kv in page {
         try checkDirectoriesFit(of: kv.key)

@@ -35,7 +35,7 @@ extension Command {
     if depth > 0, invocation.filter.isEmpty {
       try await invocation.listingClient.eachEntry(below: prefix, at: invocation.viewpoint.revision, depth: depth, show)
     } else {
-      var pages = invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
+      var pages = try await invocation.scan(KeyRange(prefix: prefix), keysOnly: true)
       var last: Data?
       while let page = try await pages.next() {
         for kv in page {

@@ -30,6 +30,7 @@ extension Command {
   private static func showHistory(_ invocation: Invocation) async throws {
     let limit = Int(try invocation.count(limit))
     let range = try invocation.keyRange()
+    try await invocation.checkExclusions(in: range, at: invocation.viewpoint.revision)
     let history = KeyHistory(range: range, etcd: invocation.etcd, last: invocation.viewpoint.revision)
     var isHistoryEmpty = true
     var hasEntriesToShow = false

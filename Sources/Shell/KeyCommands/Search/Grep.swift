@@ -47,7 +47,7 @@ extension Command {
     // Stop -q at the first match, but not with --exclude: an exclusion of later keys would then be reported as unused.
     let stopsAtMatch = options.form == .nothing && !invocation.isGiven(Scope.exclusions)
 
-    var pages = invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
+    var pages = try await invocation.scan(KeyRange(prefix: invocation.prefix(at: 1)))
     var page = try await pages.next(valueBytes: KeyScan.printedBytes) ?? []
     let hasChildren = !page.isEmpty
     if let named = try await invocation.namedKey(hasChildren: hasChildren) { page.insert(named, at: 0) }

@@ -178,7 +178,7 @@ private struct ExportOptions: CommandOptions {
         remedy: "add --format \(implied), or --format ndjson for the default format", at: file)
     }
     limit = try DeletionLimit(arguments)
-    if arguments[Command.prunes], arguments.isGiven(Scope.exclusions) { throw Self.partialPruneError }
+    if arguments[Command.prunes], arguments.hasExclusions { throw Self.partialPruneError }
     form = ExportForm(
       format: chosen, nesting: isNested ? layout : nil,
       renaming: Renaming(strip: arguments[KeyFileFlags.strip], into: Data()))

@@ -18,8 +18,6 @@ struct PutPlanner {
   private let mayDetach: Bool
   /// `diff` shows what `import` would refuse.
   private let isDiff: Bool
-  /// The way to make keys permanent on purpose.
-  private let consent: String
   private var leases: LeaseCache
   /// Maps each planned key's hash to the hash of its value and lease. Nil if the source is known not to repeat keys.
   private var planned: [Int: Int]?
@@ -34,8 +32,6 @@ struct PutPlanner {
     leases = LeaseCache(etcd: invocation.etcd)
     mayDetach = invocation.mayMakeKeysPermanent
     isDiff = invocation.isDiff
-    let hasExclusions = invocation.isGiven(Scope.exclusions)
-    consent = "--yes" + (hasExclusions ? ", which also accepts a misspelt --exclude," : "")
     endedLeases =
       if invocation[KeyFileFlags.allowsIncomplete], !invocation.flags[Confirmation.yes] {
         .skipKey
@@ -59,7 +55,7 @@ struct PutPlanner {
     throw ShellError(
       "these keys would never expire: \(ended.listed)",
       cause: "their leases don't exist in this cluster, and the source has no TTL with which to grant them again",
-      remedy: "add --allow-incomplete to skip these keys, or \(consent) to import them without a lease",
+      remedy: "add --allow-incomplete to skip these keys, or --yes to import them without a lease",
       status: ExitStatus.invalidInput)
   }
 
@@ -67,14 +63,14 @@ struct PutPlanner {
   func checkDetachment(of keys: [KeyValue], replacing stored: (Data) -> KeyValue?) throws(ShellError) {
     var detached = ChangeSet.Sample()
     for kv in keys where refusesToDetach(stored(kv.key), by: kv) { detached.add(kv.key) }
-    if detached.count > 0 { throw Self.detachmentError(detached, consent: consent) }
+    if detached.count > 0 { throw Self.detachmentError(detached) }
   }
 
-  static func detachmentError(_ keys: ChangeSet.Sample, consent: String = "--yes") -> ShellError {
+  static func detachmentError(_ keys: ChangeSet.Sample) -> ShellError {
     ShellError(
       "these keys would lose their leases: \(keys.listed)",
       cause: "the source has other values for them, and other leases or none",
-      remedy: "skip them with --exclude, or add \(consent) to detach them from their leases",
+      remedy: "skip them with --exclude, or add --yes to detach them from their leases",
       status: ExitStatus.invalidInput)
   }
 

@@ -86,7 +86,7 @@ extension Invocation {
     guard personReadsResults else { return }
     if request.rangeEnd.isEmpty { return await hintAtDirectory(request.key) }
     guard isPattern(at: 0) else { return }
-    var names = scan(request.range, keysOnly: true)
+    guard var names = try? await scan(request.range, keysOnly: true) else { return }
     let isScanEmpty = try? await names.next() == nil
     if isScanEmpty == true { hint("no keys match yet") }
   }

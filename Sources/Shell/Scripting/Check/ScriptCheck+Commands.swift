@@ -47,7 +47,7 @@ extension ScriptCheck {
     let syntax = parsed.command.syntax
     if syntax == .assignment || syntax == .loop || parsed.storesPipeline { innerPlace.isCaptured = true }
     if syntax == .comparisons || (syntax == .wrapper && parsed.command.name != "time") { innerPlace.mayFail = true }
-    inner.context = parsed.context
+    inner.context.syntax = parsed.context.syntax
     // The file that a wrapper reads is the input of its command.
     if let input = parsed.redirection?.input { inner.redirection = Redirection(input: input) }
     try await check(inner, of: line, with: placeholders, at: innerPlace)
@@ -103,7 +103,8 @@ extension ScriptCheck {
     }
     let isAtTopLevel = !isAutomatic || forecast.isAtTopLevel
     if isAtTopLevel || place.isPasted { try invocation.checkOptions() }
-    if isAtTopLevel, parsed.effects.writes { try Guards(of: session).checkKeys(of: parsed, mayWrite: true) }
+    guard isAtTopLevel, parsed.effects.writes || parsed.selectsForWrite else { return }
+    try Guards(of: session).checkKeys(of: parsed, mayWrite: true)
   }
 
   func invocation(of parsed: CommandTable.Parsed) -> Invocation {

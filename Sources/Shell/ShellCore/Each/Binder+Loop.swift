@@ -23,9 +23,10 @@ extension Binder {
     -> CommandTable.Parsed
   {
     // A pipeline takes the status of its last program. With `cat` there, a `grep` without a match is no failure.
-    let source = try bind(&simple) { line in
+    var source = try bind(&simple) { line in
       line.outline.commands.last?.isPredicate == true ? SystemLine(line.text + "| command -p cat") : line
     }
+    source.context.feedsLoop = true
     if let mistake { throw mistake }
     let each = consumer.call.first
     let keyword = each.words[0]

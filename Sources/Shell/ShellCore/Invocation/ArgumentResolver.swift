@@ -32,8 +32,9 @@ struct ArgumentResolver: Sendable {
       if typed.command.effects.contains(.readsKeys) { invocation.viewpoint.revision = revision }
       try invocation.flags.replace(Revision.start.flag, with: Array("\(revision)".utf8), word: word)
     }
-    if typed.isGiven(Scope.exclusions) {
-      invocation.exclusions = Exclusions(typed.flags.all(Scope.exclusions), from: typed.viewpoint)
+    if typed.hasExclusions {
+      invocation.exclusions = Exclusions(
+        typed.flags.all(Scope.exclusions), optional: typed.flags.all(Scope.optionalExclusions), from: typed.viewpoint)
     }
     if typed.mayHavePatterns { invocation = try await invocation.resolvingTypedKeys(isNested: isNested) }
     return resolvingDirectories(in: invocation)
@@ -43,9 +44,9 @@ struct ArgumentResolver: Sendable {
     if typed.flags[Scope.directory], typed.flags[Scope.prefix] {
       throw ShellError.badArguments("--prefix and --recursive cannot be combined", at: typed.word(of: Scope.directory))
     }
-    if typed.flags.all(Scope.exclusions).contains(where: \.isEmpty) {
+    for flag in [Scope.exclusions, Scope.optionalExclusions] where typed.flags.all(flag).contains(where: \.isEmpty) {
       throw ShellError.badArguments(
-        "--exclude needs a pattern, but its value is empty", at: typed.word(of: Scope.exclusions))
+        "--\(flag.flag.name) needs a pattern, but its value is empty", at: typed.word(of: flag))
     }
   }
 

@@ -11,9 +11,10 @@ final class Exclusions: Sendable {
   private let texts: [[UInt8]]
   private let unusedIndices: Mutex<[Int]>
 
-  init(_ texts: [[UInt8]], from viewpoint: Viewpoint) {
-    self.texts = texts
-    unusedIndices = Mutex(Array(texts.indices))
+  /// - Parameter optional: the patterns that need not match.
+  init(_ required: [[UInt8]], optional: [[UInt8]], from viewpoint: Viewpoint) {
+    texts = required + optional
+    unusedIndices = Mutex(Array(required.indices))
     patternsByText = texts.map { text in
       let isRelative = text.starts(with: "./".utf8) || text.starts(with: "../".utf8)
       // Also match the text literally, because the pattern `/pages/[id]` doesn't match the key `/pages/[id]`.
@@ -66,29 +67,26 @@ final class Exclusions: Sendable {
 /// Finds the keys that resemble an exclusion which has matched no key so far.
 private struct NearMatches {
   let exclusions: Exclusions
-  /// True for an import, where similar names are often intended, such as `leader` and `leader_election`. Only a very
-  /// close match is then a mistake.
+  /// True for an import, where similar names are often intended, such as `leader` and `leader_election`. Only a match
+  /// within two edits is then a mistake.
   var expectsNewNames = false
   private(set) var byPattern: [[UInt8]: (key: Data, isMistake: Bool)] = [:]
 
-  mutating func add(_ key: Data, isNew: Bool = false) {
+  mutating func add(_ key: Data) {
     for text in exclusions.unused where byPattern[text]?.isMistake != true {
       guard let distance = Exclusions.distance(from: text, to: key) else { continue }
-      let typoDistanceLimit = isNew ? 0 : 2  // A new key overwrites nothing.
-      byPattern[text] = (key: key, isMistake: !expectsNewNames || distance <= typoDistanceLimit)
+      byPattern[text] = (key: key, isMistake: !expectsNewNames || distance <= 2)
     }
   }
 
   mutating func add(_ step: ChangeSet.Step) {
-    for change in step.changes.reversed() { add(change.key, isNew: change.kind == .create) }
+    for change in step.changes.reversed() { add(change.key) }
   }
 }
 
 extension Invocation {
   /// True if an exclusion that is probably misspelt stops the command. `diff` only shows keys.
-  private var refusesNearMatches: Bool {
-    !flags[Confirmation.yes] && !command.effects.isDisjoint(with: [.writesKeys, .writesFiles])
-  }
+  private var refusesNearMatches: Bool { command.effects.contains(.writesKeys) || selectsForWrite }
 
   /// Wraps `changes` so that walking them fails before the first step if an exclusion matches no key, but resembles a
   /// changed key.
@@ -104,7 +102,7 @@ extension Invocation {
         return
       }
       var held: [ChangeSet.Step] = []
-      var meter = InputMeter("the source", remedy: "add --yes to write before every --exclude has matched a key")
+      var meter = InputMeter("the source", remedy: "for a pattern that may match nothing, use --exclude-optional")
       try await changes.walk { step in
         matches.add(step)
         held.append(step)
@@ -116,13 +114,17 @@ extension Invocation {
     }
   }
 
-  /// Reads the names in a range, and throws if an exclusion matches none of them, but resembles one.
+  /// If the command selects keys for a write, reads the names in a range, and throws if an exclusion matches none of
+  /// them, but resembles one. This must precede the output, which a file would keep.
   ///
   /// - Returns: the revision for which the result holds.
-  package func checkExclusions(in range: KeyRange, at revision: Int64) async throws -> Int64 {
-    guard let exclusions else { return revision }
+  @discardableResult
+  package func checkExclusions(in range: KeyRange, _ customFilter: KeyFilter? = nil, at revision: Int64) async throws
+    -> Int64
+  {
+    guard let exclusions, selectsForWrite, !command.effects.contains(.writesKeys) else { return revision }
     var matches = NearMatches(exclusions: exclusions)
-    var scan = FilteredScan(range, filter, on: etcd, at: revision, keysOnly: true)
+    var scan = FilteredScan(range, customFilter ?? filter, on: listingClient, at: revision, keysOnly: true)
     while !exclusions.unused.isEmpty, let page = try await scan.next() {
       for kv in page { matches.add(kv.key) }
     }
@@ -133,12 +135,13 @@ extension Invocation {
   private func report(_ matches: NearMatches) throws(ShellError) {
     for text in matches.exclusions.unused {
       guard let (key, isMistake) = matches.byPattern[text] else { continue }
-      matches.exclusions.markAsReported(text)
       let message = Exclusions.message(for: text)
       let cause = "it does not protect \(Quoting.quoted(key))"
       if isMistake, refusesNearMatches {
-        throw .badArguments(message, cause: cause, remedy: "correct the pattern; if it is right, add --yes")
+        let remedy = "correct the pattern; if it is right, write --exclude-optional \(Quoting.quoted(text))"
+        throw .badArguments(message, cause: cause, remedy: remedy)
       }
+      matches.exclusions.markAsReported(text)
       let warning = Warning(message, cause: cause)
       try session.warn(isMistake ? warning : warning.asPossibleMistake)
     }

@@ -11,6 +11,8 @@ import ShellOutput
 //     app/x, if only /app/ exists  reads /app/x   fails, and suggests /app/x
 //     /app, which is a directory   reads /app/    asks before it creates that key
 //
+// A read whose keys go to a loop, a file or an export fails like a write.
+//
 // Most commands check the name before they run. `get`, `log` and `put` first try it as typed, which saves a round trip.
 // After a miss, a read calls `retryAfterMiss`, and `resolveAndRun` catches its `Retry` and runs the command again.
 extension Invocation {
@@ -74,10 +76,12 @@ extension Invocation {
     let mayBeDirectory = mayBeWidened && parameter.isKey
     // A last argument that ends in a separator, as in `ls user:`, may stand for the keys that begin with it.
     let endsInSeparator = ":.-_".utf8.contains(word.bytes.last ?? 0)
-    let mayBePrefix = mayBeWidened && parameter.kind == .directory && index == words.count - 1 && endsInSeparator
+    let mayBePrefix =
+      mayBeWidened && parameter.kind == .directory && index == words.count - 1 && endsInSeparator && !selectsForWrite
     let uncounted = evidence(at: index, asPrefix: mayBePrefix)
     guard uncounted.mayLackSlash || mayBePrefix || mayBeDirectory else { return nil }
     let evidence = try await countKeys(uncounted)
+    if evidence.lacksLeadingSlash, selectsForWrite { throw missingSlash(before: word.data, in: word) }
     if evidence.lacksLeadingSlash { return try await readingWithLeadingSlash(at: index) }
     if mayBePrefix, evidence.isOnlyPrefix { return reading(word, with: Scope.prefix) }
     guard mayBeDirectory else { return nil }

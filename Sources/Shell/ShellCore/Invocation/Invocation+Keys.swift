@@ -19,6 +19,8 @@ extension Invocation {
   /// True if the first argument stands for more than one key.
   package var selectsMany: Bool { flags[Scope.prefix] || isPattern(at: 0) }
 
+  var selectsForWrite: Bool { context.selectsForWrite(in: command) }
+
   /// The argument's pattern, and those of `--exclude`.
   package func filter(at index: Int) -> KeyFilter {
     var filter = patterns[index] ?? KeyFilter()
@@ -110,8 +112,11 @@ extension Invocation {
   }
 
   /// Reads the selected keys of a range for a list, at the session's revision.
-  package func scan(_ range: KeyRange, _ customFilter: KeyFilter? = nil, keysOnly: Bool = false) -> FilteredScan {
-    FilteredScan(range, customFilter ?? filter, on: listingClient, at: viewpoint.revision, keysOnly: keysOnly) {
+  package func scan(_ range: KeyRange, _ customFilter: KeyFilter? = nil, keysOnly: Bool = false) async throws
+    -> FilteredScan
+  {
+    try await checkExclusions(in: range, customFilter, at: viewpoint.revision)
+    return FilteredScan(range, customFilter ?? filter, on: listingClient, at: viewpoint.revision, keysOnly: keysOnly) {
       [console] in
       console.writeErrorLine(
         "the history was compacted during the read, so the remaining keys come from a later revision")

@@ -88,7 +88,7 @@ extension Invocation {
 
   /// False also if the user may not read the keys.
   private func hasKeys(under prefix: Data, _ filter: KeyFilter) async -> Bool {
-    var names = scan(KeyRange(prefix: prefix), filter, keysOnly: true)
+    guard var names = try? await scan(KeyRange(prefix: prefix), filter, keysOnly: true) else { return false }
     while let page = try? await names.next() {
       if !page.isEmpty { return true }
     }

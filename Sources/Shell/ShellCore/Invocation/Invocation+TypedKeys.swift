@@ -100,9 +100,6 @@ extension Invocation {
       let names = command.flags.hasScope(Scope.prefix.flag) ? "one key, or a prefix with --prefix" : "one key"
       throw .unexpandedPattern(word, in: command, taking: names)
     }
-    if word.text.contains("**/") {
-      try session.notePossibleMistake(Warning("** matches only one path segment, like *", at: word))
-    }
   }
 
   mutating func usePattern(at index: Int) {
@@ -127,7 +124,7 @@ extension Invocation {
     let word = words[index]
     let filter = filter(at: index)
     var matches: KeySet = []
-    var names = scan(KeyRange(prefix: prefix(at: index)), filter, keysOnly: true)
+    var names = try await scan(KeyRange(prefix: prefix(at: index)), filter, keysOnly: true)
     while matches.count < 2, let page = try await names.next() {
       matches.formUnion(page.compactMap { filter.match(in: $0.key).map(HashedKey.init) })
     }

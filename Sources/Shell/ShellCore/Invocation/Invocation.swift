@@ -91,7 +91,7 @@ package struct Invocation: Arguments, Sendable {
     do {
       if needsDocument {
         try await runInDocument()
-      } else if command.resolver.hasFlagsToResolve || expandsPatterns || isGiven(Scope.exclusions) {
+      } else if command.resolver.hasFlagsToResolve || expandsPatterns || hasExclusions {
         try await resolveAndRun()
       } else {
         try await command.run(self)

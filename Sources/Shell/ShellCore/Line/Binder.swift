@@ -59,7 +59,10 @@ struct Binder {
       if mistake?.line == error.line, mistake?.column == error.column { mistake = nil }
       throw error
     }
-    if !simple.redirections.isEmpty { parsed.redirection = try redirection(of: simple, editing: editing) }
+    if !simple.redirections.isEmpty {
+      parsed.redirection = try redirection(of: simple, editing: editing)
+      parsed.context.feedsFile = parsed.systemLine?.writesFile == true
+    }
     if command.runsSystemLine, simple.redirections.isEmpty {
       parsed.words[0].bytes = Array(editing(SystemLine(parsed.words[0].text)).text.utf8)
     }
@@ -143,7 +146,8 @@ struct Binder {
   private mutating func bind(_ simple: inout SimpleCommand, toPut consumer: inout Consumer) throws(ShellError)
     -> CommandTable.Parsed
   {
-    let source = try bind(&simple)
+    var source = try bind(&simple)
+    source.context.feedsPut = true
     wrapperWords = []
     var put = try bind(&consumer.call)
     guard put.command === consumer.call.first.definition, put.words.count == 1 else {

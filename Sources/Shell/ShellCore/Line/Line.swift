@@ -76,7 +76,7 @@ package struct Line: Sendable {
     line.command = command.map { parsed in
       var parsed = parsed
       let hasPut = call.consumer?.kind == .put  // Only etch has `| put KEY`.
-      parsed.context = LineContext(asEtcdctl && !hasPut ? .etcdctlInBash : .etchInBash)
+      parsed.context.syntax = asEtcdctl && !hasPut ? .etcdctlInBash : .etchInBash
       return parsed
     }
     return line

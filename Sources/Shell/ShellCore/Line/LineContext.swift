@@ -7,14 +7,16 @@ package struct LineContext: Sendable {
     case etchInBash, etcdctlInBash
   }
 
-  package let syntax: Syntax
+  package var syntax = Syntax.own
   /// True for the part of the line before `| put KEY`.
-  package let feedsPut: Bool
-
-  package init(_ syntax: Syntax = .own, feedsPut: Bool = false) {
-    self.syntax = syntax
-    self.feedsPut = feedsPut
-  }
+  package internal(set) var feedsPut = false
+  /// True for the part of the line before `| each`.
+  var feedsLoop = false
+  /// True if the line sends the command's output to a file, directly or through programs.
+  var feedsFile = false
 
   package var isForEtcdctl: Bool { syntax == .etcdctlInBash }
+
+  /// True if a loop, a file or an export gets the keys that the command selects. It then has the guards of a write.
+  func selectsForWrite(in command: Command) -> Bool { feedsLoop || feedsFile || command.effects.contains(.backsUp) }
 }

@@ -43,7 +43,7 @@ package struct Guards {
     if effects.contains(.runsPrograms) || parsed.redirection != nil {
       for program in parsed.externalPrograms { try session.checkCluster(of: program) }
     }
-    try checkKeys(of: parsed, mayWrite: effects.writes || parsed.flags[DryRun.flag])
+    try checkKeys(of: parsed, mayWrite: effects.writes || parsed.selectsForWrite || parsed.flags[DryRun.flag])
     // If `at` has selected a past revision, tell the user about a command that uses the node but ignores that revision.
     // Commands are exempt if they read keys or history, make a backup, run other commands, or work on the session.
     if viewpoint.revision != 0, parsed.command.needsNode, effects.isDisjoint(with: [.readsKeys, .backsUp, .runsLines]),
@@ -141,7 +141,8 @@ package struct Guards {
     }
   }
 
-  /// Throws if a variable, usually an empty one, makes the command change other keys than intended. A read gets a note.
+  /// Throws if a variable, usually an empty one, makes the command change other keys than intended. A read gets a note,
+  /// unless it selects keys for a write.
   package func checkKeys(of parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
     // Fast path for long scripts: a variable can affect the keys only through a word, a flag or an earlier `cd`. A
     // word's `valueParts` are the ranges that its variables have filled.
@@ -150,6 +151,7 @@ package struct Guards {
     }
     guard hasVariables || !parsed.flags.isEmpty || !viewpoint.directory.isEmpty else { return }
     if mayWrite { try checkRange(of: parsed) }
+    if mayWrite, parsed.command.listsItems != nil { try checkSearch(of: parsed) }
     if hasVariables { try checkListedNames(in: parsed) }
     let command = parsed.command
     var words = parsed.words.indices.filter { index in
@@ -159,29 +161,29 @@ package struct Guards {
     if !parsed.flags.isEmpty { words += command.flags.filter { $0.kind == .key }.compactMap(parsed.flags.word) }
     for word in words where word.hasEmptyVariableAsSegment {
       let error = ShellError.emptyVariable(in: word, of: command.name)
-      let note = Warning(error.message, remedy: error.remedy, at: word)
       // An empty `$root` at the start, as in `$root/config`, may be intended. `cd` decides where later lines write.
-      if word.valueParts.allSatisfy({ !$0.isEmpty || $0.lowerBound == 0 }) {
-        session.note(note)
-      } else if mayWrite || command.name == "cd" {
-        throw error
-      } else {
-        try session.notePossibleMistake(note)
-      }
+      let isOnlyAtStart = word.valueParts.allSatisfy { !$0.isEmpty || $0.lowerBound == 0 }
+      if !isOnlyAtStart, mayWrite || command.name == "cd" { throw error }
+      try session.notePossibleMistake(Warning(error.message, remedy: error.remedy, at: word))
     }
   }
 
   /// Throws if a variable widens a write, as an empty `$name` does in `del --prefix /tenants/$name`.
   private func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) {
     let isPattern = parsed.words.first?.hasActiveWildcard == true && session.expandsPatterns(in: parsed.context)
-    let maySelectMany = !parsed.flags.isEmpty || parsed.command.maximumWords == .max || isPattern
-    guard maySelectMany else { return }
     let command = parsed.command
-    let isRanged = isPattern || command.flags.contains { $0.role == .scope && parsed.flags[Flag.bool($0.name, "")] }
-    let words = parsed.words.indices.filter { index in
+    let namesMany = command.parameters.contains { $0.isPrefix || $0.kind == .directory }
+    guard !parsed.flags.isEmpty || command.maximumWords == .max || isPattern || namesMany else { return }
+    let hasScope = isPattern || command.flags.contains { $0.role == .scope && parsed.flags[Flag.bool($0.name, "")] }
+    let isRanged = hasScope || namesMany
+    let isDirectory =
+      parsed.flags[Scope.directory]
+      || (command.parameters.contains { $0.kind == .directory } && !parsed.flags[Scope.prefix])
+    var words = parsed.words.indices.filter { index in
       let parameter = command.parameter(at: index)
-      return parameter.isKey && (isRanged || parameter.isRepeated)
+      return (parameter.isKey || parameter.kind == .directory) && (isRanged || parameter.isRepeated)
     }.map { parsed.words[$0] }
+    if namesMany, words.isEmpty { words = [Word("")] }  // Stands for the current directory.
     // Refuse a key that is just an empty variable. In a range, only the first key counts.
     let sources = isRanged ? words.prefix(1) : words[...]
     if let word = sources.first(where: { $0.origin == .variable && $0.withoutRevision.isEmpty }) {
@@ -198,7 +200,7 @@ package struct Guards {
       let isRelative =
         word.bytes.first != DirectoryPath.separator && !viewpoint.directory.isEmpty && !word.hasListedName(at: 0)
       let reason =
-        if word.endsInEmptyVariable(asPrefix: isRanged && !parsed.flags[Scope.directory]) {
+        if word.endsInEmptyVariable(asPrefix: isRanged && !isDirectory) {
           "a variable is empty"
         } else if !isRanged, word.origin == .variable, !word.hasListedName(at: 0),
           word.bytes.allSatisfy("*?/".utf8.contains)
@@ -218,6 +220,18 @@ package struct Guards {
         "\(reason), so \(command.name) would apply to all of \(Quoting.quoted(viewpoint.key(Array(key))))",
         remedy: ShellError.remedyForEmptyVariable, at: word)
     }
+  }
+
+  /// Throws if a variable in the pattern of `grep` or `find` is empty, so that other keys would match.
+  private func checkSearch(of parsed: CommandTable.Parsed) throws(ShellError) {
+    let command = parsed.command
+    guard command.parameters.first?.kind == .text else { return }
+    let patternFlag = command.flags.first { $0.role == .firstArgument }
+    let patterns = parsed.words.prefix(1) + parsed.flags.typed.filter { $0.name == patternFlag?.name }.map(\.word)
+    guard let word = patterns.first(where: { $0.valueParts.contains(where: \.isEmpty) }) else { return }
+    throw .badArguments(
+      "a variable in the pattern is empty, so \(command.name) could select other keys than intended",
+      remedy: ShellError.remedyForEmptyVariable, at: word)
   }
 
   /// Warns or throws if a command would use other files than the user meant.

@@ -185,11 +185,11 @@ extension Invocation {
   package func runInner(on output: Console? = nil) async throws {
     guard var inner else { preconditionFailure("\(command.name) has no command inside it") }
     if let call = inner.aliasUse {
-      let redirection = inner.redirection
+      let (redirection, context) = (inner.redirection, inner.context)
       inner = try session.line(Statement(words: []), parsedAs: call).command.get()
-      inner.redirection = redirection
+      (inner.redirection, inner.context) = (redirection, context)
     }
-    inner.context = LineContext(context.syntax, feedsPut: command.syntax == .usual)  // See `storesPipeline`.
+    inner.context.syntax = context.syntax
     try await session.run(inner, on: output ?? divertedOutput)
   }
 }

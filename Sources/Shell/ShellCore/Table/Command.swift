@@ -185,7 +185,11 @@ extension [Flag] {
     var implied: [Flag] = []
     let scopes = Flag.list(Scope.prefix, Scope.directory)
     if parameters.contains(where: \.isPrefix) || scopes.contains(where: hasScope) { implied += scopes }
-    if parameters.contains(where: { $0.use == .reads || $0.use == .changes }) { implied.append(Scope.exclusions.flag) }
+    if parameters.contains(where: { $0.use == .reads || $0.use == .changes })
+      || contains(where: { $0.name == Scope.exclusions.flag.name })
+    {
+      implied += Flag.list(Scope.exclusions, Scope.optionalExclusions)
+    }
     if effects.contains(.readsKeys) {
       implied.append(Revision.read.flag)
     } else if parameters.first?.isKey == true, parameters.contains(where: { $0.kind == .revision }) {

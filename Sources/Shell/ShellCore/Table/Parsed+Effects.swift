@@ -14,5 +14,7 @@ extension CommandTable.Parsed {
   /// True if this line needs no node, for example because it works on local files.
   package var isOffline: Bool { command.place == .offline || (command.place == .nodeOrFile && effects.usesFiles) }
 
+  package var selectsForWrite: Bool { context.selectsForWrite(in: command) }
+
   package var usesNode: Bool { command.needsNode && !isOffline }
 }
