@@ -196,7 +196,7 @@ let package = Package(
         dependencies: [
           "Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing", "Diagnosis",
           "ShellLanguage", "ShellOutput", "ShellTerminal", "StoredValues", "ShellInput", "ShellFlags", "Connections",
-          "Vocabulary", "ShellSyntax", "SystemShell",
+          "Vocabulary", "ShellSyntax", "SystemShell", "Documents",
         ]),
       .target(
         name: "KeyCommands",

@@ -39,7 +39,8 @@ package struct ScriptRunner {
     self.output = output
     self.isSourced = isSourced
     echoes = session.settings.echoes
-    isBatched = session.settings.writes == .batched
+    // A batch would bypass the guard for the keys that a loop has excluded.
+    isBatched = session.settings.writes == .batched && RunningLoop.current?.excluded.keys.isEmpty != false
   }
 
   private struct Outcome {

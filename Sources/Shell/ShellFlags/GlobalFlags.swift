@@ -144,7 +144,7 @@ package enum GlobalFlags {
     "check", "check a script for errors without running it or connecting to a cluster")
   package static let dryRun = DryRun.described("show the changes that a script would make, without making them")
   package static let runsKeptPrograms = Flag.bool(
-    "run-let", "run the external programs in `let` and `| put` lines even during --dry-run")
+    "run-let", "during --dry-run, run the programs for `let`, `| put` and `| each`, and checks such as `| jq -e`")
   package static let atomic = Flag.bool("atomic", "apply all writes of a script or command in a single transaction")
   package static let batch = Flag.bool(
     "batch", "speed up a script by sending consecutive `put` and `del` commands in batches")

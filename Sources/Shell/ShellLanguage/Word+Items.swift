@@ -4,6 +4,10 @@ package enum ItemKind: Sendable {
   case text
   /// The full name of a key or directory from a listing. The current directory doesn't apply to it.
   case key, directory
+  /// A line of a listing that has passed through a filter unchanged, and that is more than a name.
+  case row
+
+  package var isFullName: Bool { self == .key || self == .directory }
 }
 
 extension Word {
@@ -20,7 +24,7 @@ extension Word {
 
   /// True if a listed key or directory begins at this offset, so that the name from there on is a full one.
   package func hasListedName(at offset: Int) -> Bool {
-    itemParts.contains { $0.range.lowerBound == offset && $0.kind != .text }
+    itemParts.contains { $0.range.lowerBound == offset && $0.kind.isFullName }
   }
 
   /// The word as a pattern in which an item's characters are ordinary, and all other wildcards count.

@@ -23,6 +23,11 @@ package struct SystemCommand: Sendable {
     "grep", "egrep", "fgrep", "zgrep", "xzgrep", "pgrep", "rg", "ag", "ack", "pidof", "diff", "cmp", "test", "[", "[[",
     "expr", "which",
   ]
+  /// With the predicates, the common programs that only compute their output or their status.
+  private static let filters: Set = [
+    "awk", "base64", "basename", "cat", "cut", "date", "dirname", "echo", "exit", "false", "gojq", "head", "jaq", "jq",
+    "printf", "sed", "sort", "tail", "tr", "true", "uniq", "wc", "yq",
+  ]
   /// The launchers that pass on their program's status. `sudo` and `doas` also have status 1 if they fail themselves.
   private static let transparentLaunchers: Set = ["env", "command", "nice", "timeout"]
 
@@ -37,6 +42,8 @@ package struct SystemCommand: Sendable {
   }
 
   package var isPredicate: Bool { Self.predicates.contains(decidingName) }
+
+  package var isFilter: Bool { isPredicate || Self.filters.contains(decidingName) }
 
   /// The call, and those that it leads to: `sudo -u me xargs rm`, `xargs rm` and `rm`.
   package var nestedCalls: [ArraySlice<SystemToken>] {

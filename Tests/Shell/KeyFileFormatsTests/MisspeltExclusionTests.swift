@@ -13,7 +13,8 @@ struct MisspeltExclusionTests {
     arguments: [
       "del -r /app", "rm -r /app", "cp -r /app /copy", "mv -r /app /copy", "revert --prefix /app/ --rev 2",
       "import %in.yaml --into /app --prune", "export /app/", "export /app/ %out", "export /app/ > %out",
-      "export /app/ %out --strip /app --format folder",
+      "export /app/ %out --strip /app --format folder", "del -r /app --yes", "get -r /app > %out",
+      "get -r /app --limit 9 | gzip >> %out", "time ls -r /app > %out", "log -r /app > %out",
     ], [false, true])
   func refusal(command: String, isTyped: Bool) async throws {
     try folder.write("a: 3\nb: 1\n", to: "in.yaml")
@@ -30,10 +31,19 @@ struct MisspeltExclusionTests {
 
     let corrected = try await after("--exclude secrets")
     #expect(!corrected.errors.contains("Error") && corrected.keys.contains("/app/secrets/pw"), "\(corrected)")
+    let optional = try await after("--exclude-optional secrets")
+    #expect(optional.keys == corrected.keys && optional.output == corrected.output, "\(optional)")
     let unrelated = try await after("--exclude leases")
     #expect(!unrelated.errors.contains("Error") && unrelated.errors.contains("note: --exclude leases"), "\(unrelated)")
-    let intended = try await after("--exclude secrts --yes")
-    #expect(!intended.errors.contains("Error") && intended.errors.contains("warning: --exclude secrts"), "\(intended)")
+    let intended = try await after("--exclude-optional secrts")
+    #expect(!intended.errors.contains("Error") && !intended.errors.contains("secrts"), "\(intended)")
+  }
+
+  @Test("stops an import of new keys")
+  func newKeys() async throws {
+    let file = try folder.write("secrets: {a: 1}\nleader_election: 1\n", to: "new.yaml")
+    #expect(try await Aftermath("import \(file) --into /x --exclude secrts").keys == Aftermath.untouched)
+    #expect(try await Aftermath("import \(file) --into /x --exclude leader").keys.contains("/x/leader_election=1"))
   }
 
   @Test("holds back the writes of a pipe, and only warns in a diff")

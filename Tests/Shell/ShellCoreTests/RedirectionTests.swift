@@ -212,7 +212,7 @@ struct RedirectionTests {
       bogus
       let x = echo 1
       alias w put /a $x
-      version | sed "s/none$NONE/x/" > \(folder.file("version"))
+      version | sed "s/none${NONE-}/x/" > \(folder.file("version"))
       put /a 1 | cat
       let y = put /a 1
       time put /a 1

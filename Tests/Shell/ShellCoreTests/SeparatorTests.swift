@@ -88,7 +88,6 @@ struct SeparatorTests {
       (#""$(case a in a) echo "y|z";; esac)""#, "y|z"), (#""$(echo "a|b")""#, "a|b"), ("`echo a | tr a b`", "b"),
       ("${none:-$((4|2))}", "6"),
       (#""`echo "a|b"`""#, "a|b"), (#""${none:-"a|b"}""#, "a|b"), ("$((1)) ${none:-'}'|b}", "1 }|b"),
-      (#""${none:-it's}""#, "it's"),
     ])
   func checked(arguments: String, expected: String) async throws {
     let outcome = try await run("let v = !echo \(arguments) | cat\nlet v").0

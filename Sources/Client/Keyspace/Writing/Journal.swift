@@ -26,10 +26,13 @@ package final class Journal: Sendable {
     /// The saved previous values, oldest first, each with the serial numbers of the writes that they belong to.
     var saved: [(serials: ClosedRange<Int>, values: PreviousValues)] = []
     var savedSize = 0
+    var openLoopCount = 0
 
     /// The writes that the next `undo` removes. For a whole line, these include later commands that changed no keys.
     func lastWrites(wholeLine: Bool) -> ArraySlice<RecordedWrite> {
-      guard wholeLine, !writes.isEmpty else { return writes.suffix(1) }
+      guard wholeLine, !writes.isEmpty else {
+        return writes[(writes.lastIndex { $0.group != writes.last?.group }.map { $0 + 1 } ?? 0)...]
+      }
       var start = writes.lastIndex(where: \.mayHaveChangedKeys) ?? writes.count - 1
       while start > 0, let line = writes[start].line, writes[start - 1].line == line { start -= 1 }
       return writes[start...]
@@ -53,17 +56,18 @@ package final class Journal: Sendable {
 
   package init(valueLimit: Int = 64_000_000) { self.valueLimit = valueLimit }
 
-  /// The writes of the last command.
+  /// The writes of the last command. A loop counts as one.
   ///
   /// - Parameter wholeLine: joins them with those of the other commands that the same typed line has run, and skips
   ///   commands that changed no keys, unless there are no others.
   package func last(wholeLine: Bool) -> RecordedWrite? {
     state.withLock { state in
-      let writes = state.lastWrites(wholeLine: wholeLine).filter(\.mayHaveChangedKeys)
+      let all = state.lastWrites(wholeLine: wholeLine)
+      let writes = all.filter(\.mayHaveChangedKeys)
       guard var joined = writes.last else { return state.writes.last }
       joined.commits = writes.flatMap(\.commits)
       joined.isJoined = writes.count > 1
-      joined.obstacle = writes.compactMap(\.obstacle).first
+      joined.obstacle = (wholeLine ? writes[...] : all).compactMap(\.obstacle).first
       for (serials, values) in state.saved where serials.overlaps(writes[0].serial...joined.serial) {
         joined.previousValues.merge(values.byRevision) { first, _ in first }
       }
@@ -115,18 +119,38 @@ package final class Journal: Sendable {
   package func add(_ write: RecordedWrite) {
     state.withLock { state in
       let startsNewLine = write.line == nil || write.line != state.writes.last?.line
-      if state.writes.count >= 2 * Self.depth, startsNewLine {
-        // Forget the oldest writes. Cut at the start of a line, so that `undo` never reverts only a part of one.
-        let cutoff = state.writes.count - Self.depth
-        let startOfLine = state.writes[cutoff].line.flatMap { line in state.writes.firstIndex { $0.line == line } }
-        state.writes.removeFirst(startOfLine ?? cutoff)
+      if state.writes.count >= 2 * Self.depth, startsNewLine, state.openLoopCount == 0 {
+        // Forget the oldest writes. Cut at the start of a line or loop, so that `undo` never reverts a part of one.
+        let oldest = state.writes[state.writes.count - Self.depth]
+        let start = state.writes.firstIndex { oldest.line == nil ? $0.group == oldest.group : $0.line == oldest.line }
+        state.writes.removeFirst(start ?? 0)
         state.releaseUnusedValues()
       }
       for commit in write.commits { state.oldestRevision = min(state.oldestRevision, commit.revision) }
       state.lastSerial += 1
       state.writes.append(write)
       state.writes[state.writes.count - 1].serial = state.lastSerial
+      state.writes[state.writes.count - 1].group = state.lastSerial
     }
+  }
+
+  /// Runs a loop. From its end on, its writes count as those of one command with this title.
+  package func grouping(as title: String, _ loop: () async throws -> Void) async rethrows {
+    let first = state.withLock { state in
+      state.openLoopCount += 1
+      return state.lastSerial + 1
+    }
+    defer {
+      state.withLock { state in
+        state.openLoopCount -= 1
+        let start = state.writes.lastIndex { $0.serial < first }.map { $0 + 1 } ?? 0
+        for index in start..<state.writes.count {
+          state.writes[index].group = first
+          if state.writes[index].line == nil { state.writes[index].title = title }
+        }
+      }
+    }
+    try await loop()
   }
 
   /// True if a command that is remembered here has written this value.

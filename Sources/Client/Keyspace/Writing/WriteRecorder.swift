@@ -73,6 +73,8 @@ package struct RecordedWrite: Sendable {
   package var mayHaveChangedKeys = true
   /// The position among all writes that were added to the journal.
   var serial = 0
+  /// The serial number of the first write of the finished loop that this one belongs to, or else its own.
+  var group = 0
   /// The journal's copies of the previous values, by the revision of the commit.
   var previousValues: [Int64: KeyMap<KeyValue>] = [:]
 

@@ -18,10 +18,13 @@ extension Command {
 
       `ls`, `find`, `keys`, `grep -l` and `get --keys-only` give full names, whatever the current directory. A directory
       keeps its final slash, and $NAME/quota has only one. `lease list` and `member list` give IDs, `user list` and
-      `role list` give names, and a program gives its non-empty lines.
+      `role list` give names. A program gives its lines, except blank ones. A line with white space or an invisible
+      character at its edge is refused. After a listing, a filter reads the same text as it would without each.
 
-      The list is complete before the first command runs, and the first error stops the line. At the prompt, you confirm
-      all changes to keys at once, unless the command has --yes, and `undo` reverts them together.
+      The list is complete before the first command runs, and the first error stops the line. A loop leaves out the keys
+      that its listing has excluded, and is refused if an item would replace what an earlier one has copied, moved or
+      saved. `let` stores the results of all items as lines, and `undo` reverts all of them. At the prompt, you confirm
+      all changes to keys at once, unless the command has --yes.
       """,
     examples: ["put /tenants/a/plan free", "ls /tenants | each t put $t/quota 100"], effects: .runsLines,
     place: .session, syntax: .loop
@@ -45,21 +48,7 @@ private struct LoopRun {
     if needsConfirmation, await LoopPreview(session: session).isPossible(for: loop.sample) {
       return try await runWithPreview()
     }
-    guard let items = try await list() else { return }
-    if needsConfirmation, !items.isEmpty { try await confirmWithoutPreview(items) }
-    try await runCommand(for: items, on: invocation.divertedOutput)
-  }
-
-  /// Returns nil, after telling the user, if a dry run has skipped the line.
-  private func list() async throws -> [Item]? {
-    guard let items = try await invocation.items() else {
-      for layer in loop.sample.layers { session.script.skippedSteps.add(layer, session.variables) }
-      let advice = session.settings.writes.runsKeptPrograms ? "" : "; pass --run-let to run the program"
-      invocation.inform("the dry run skips `each`, because its items are unknown\(advice)")
-      return nil
-    }
-    if items.isEmpty { invocation.hint("the list is empty, so no command was run") }
-    return items
+    try await runCommands(on: invocation.divertedOutput, asksFirst: needsConfirmation)
   }
 
   /// Runs the commands on an overlay, and then writes their changes together. Their output waits until it is true.
@@ -67,9 +56,7 @@ private struct LoopRun {
     let overlay = OverlayEtcd(invocation.etcd, user: session.node.user, isAtomic: false)
     let held = HeldOutput(for: invocation)
     // List on the overlay too, so that a key that changes after it was selected is not written.
-    try await StagedWrites.$overlay.withValue(overlay) {
-      try await runCommand(for: try await list() ?? [], on: held.console)
-    }
+    try await StagedWrites.$overlay.withValue(overlay) { try await runCommands(on: held.console) }
     let output = try held.bytes()
     let changes = try await overlay.writes()
     try await invocation.confirmAndWrite(changes)
@@ -79,28 +66,44 @@ private struct LoopRun {
 
   private func confirmWithoutPreview(_ items: [Item]) async throws {
     let name = loop.sample.command.name
-    var facts = items.prefix(ChangeSet.Sample.size).compactMap { $0.shown(as: loop.name, in: session) }
+    var facts = items.prefix(ChangeSet.Sample.size).map { $0.shown(in: session) }
     if items.count > facts.count { facts.append("… and \(items.count - facts.count) more") }
     let question = "etch cannot preview these changes; run `\(name)` for \(Self.count(items.count))?"
     try await invocation.confirm(Question(question, facts: facts))
   }
 
-  private func runCommand(for items: [Item], on output: Console?) async throws {
+  private func runCommands(on output: Console?, asksFirst: Bool = false) async throws {
+    let (items, excluded) = try await invocation.items()
+    if items.isEmpty { return invocation.hint("the list is empty, so no command was run") }
     let earlier = session.variables
     defer { session.changeVariables { $0.restore(loop.name, from: earlier) } }
+    try await loop.checkDestinations(of: items, in: session)
+    if asksFirst { try await confirmWithoutPreview(items) }
+    try await session.withWriteLog { $0.journal }.grouping(as: invocation.command.name) {
+      try await RunningLoop.$current.withValue(RunningLoop(loop, excluded: excluded)) {
+        try await runCommand(for: items, on: output)
+      }
+    }
+  }
+
+  private func runCommand(for items: [Item], on output: Console?) async throws {
     for (index, item) in items.enumerated() {
       session.changeVariables { $0.bind(loop.name, to: item) }
+      RunningLoop.current?.begin(item)
       let line = session.line(of: loop)
       do {
         try Task.checkCancellation()
         try await session.run(try line.validCommand(), on: output)
+        if let result = output?.result {
+          output?.flush()
+          result.endItem()
+        }
       } catch let request as ExitRequest {
         throw request
       } catch {
-        let name = item.shown(as: loop.name, in: session) ?? "a secret item"
         let progress =
           session.stagedOverlay == nil ? "\(index) of \(Self.count(items.count)) done" : "nothing was written"
-        let stop = "`each` stopped at \(name): \(progress)"
+        let stop = "`each` stopped at \(item.shown(in: session)): \(progress)"
         guard error is ExitAfterReport else { throw invocation.failure(line.masked(error, in: session), leaving: stop) }
         invocation.inform(stop)
         throw error

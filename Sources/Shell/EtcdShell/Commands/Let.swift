@@ -2,7 +2,6 @@ import Essentials
 import ShellCore
 import ShellLanguage
 import ShellOutput
-import ShellTerminal
 
 extension Command {
   static let `let` = Command(
@@ -53,36 +52,15 @@ extension Command {
 
   private static func storeResult(of invocation: Invocation, as name: Word) async throws {
     let session = invocation.session
-    let result = KeptResult(errors: session.console)
-    let output = Console(sink: result, to: .redirection())
-    let skippedCountBefore = session.script.skippedSteps.count
-    let trace = ValueTrace(for: invocation)  // Finds out whether the output contains secrets.
-    do {
-      try await invocation.runInner(on: output, tracedBy: trace)
-    } catch  where result.isFull {
-      // Ignore this failure: the command was stopped at the size limit, which is reported below.
-    }
-    output.flush()
-    if result.isFull {
-      throw ShellError(
-        "the value for \(name.text) is larger than \(KeptResult.limit)",
-        remedy: "filter the output, or write it to a file with `> FILE`", status: ExitStatus.invalidInput, at: name)
-    }
-    let wasSkippedByDryRun = session.script.skippedSteps.count != skippedCountBefore
-    if !wasSkippedByDryRun {
-      let traced = trace.result(result.value)
+    let captured = try await invocation.captureInner(
+      as: "the value for \(name.text)", ifTooLarge: "filter the output, or write it to a file with `> FILE`")
+    if let (result, trace) = captured {
       session.changeVariables {
-        $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last, trace: traced)
+        $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last, trace: trace)
       }
     } else if !session.variables.parameters.contains(name.text) {  // No -v flag supplies the value either.
-      let hasSkippedProgram =
-        invocation.inner?.allEffects.contains(.runsPrograms) == true && !session.settings.writes.runsKeptPrograms
-      throw ShellError(
-        "the variable \(name.text) has no value, because the dry run skipped the command that sets it",
-        remedy: hasSkippedProgram
-          ? "pass --run-let to run the program anyway, or set the variable with -v \(name.text)=VALUE"
-          : "set the variable with -v \(name.text)=VALUE",
-        status: ExitStatus.unsupported, at: name)
+      throw invocation.unknownInDryRun(
+        "the value of \(name.text)", otherwise: "set the variable with -v \(name.text)=VALUE")
     }
   }
 }

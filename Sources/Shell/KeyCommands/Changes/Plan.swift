@@ -46,6 +46,8 @@ struct Plan: Sendable {
   var needsConfirmation = true
   /// Overrides how a dry run prints each change.
   var show: (@Sendable (KeyChange) -> Void)?
+  /// Adds to the question before it is asked.
+  var amend: (@Sendable (inout Question) -> Void)?
 
   var mode: Mode {
     if isDryRun { return .dryRun }
@@ -113,7 +115,7 @@ struct Plan: Sendable {
       let names = keys.first.map { invocation.quoted($0) } + keys.overflowNote
       if keys.count > 0 { invocation.inform("\(remark): \(names.joined(separator: " "))") }
     }
-    let verb = isDryRun ? "would be" : "were"
+    let verb = isDryRun || invocation.session.stagedOverlay != nil ? "would be" : "were"
     show(
       summary.withoutLease,
       after: "these keys \(verb) written without a lease, because their lease expired or was revoked")
@@ -145,6 +147,7 @@ struct Plan: Sendable {
     if try await exceedsUndoLimit(survey, of: transaction) {
       question.facts.append(invocation.session.announceUndoLimit())
     }
+    amend?(&question)
     try await invocation.confirm(question)
   }
 

@@ -79,6 +79,7 @@ private struct Transfer {
     let revision = try await plan.baseRevision()
     let lookup = try await TargetLookup(
       for: isPrefix ? KeyRange(prefix: new) : KeyRange(key: new), in: plan, foundAtPrompt: target)
+    let loop = RunningLoop.current
     let changes = ChangeSet { take in
       // Passing `afterCompaction` lets the scan resume at a later revision. This is safe: each write checks its source.
       var scan = FilteredScan(
@@ -89,6 +90,7 @@ private struct Transfer {
         let names = page.map { new + $0.key.dropFirst(old.count) }
         let targets = try await lookup.targets(among: names, at: revision, by: invocation)
         for (kv, name) in zip(page, names) {
+          if loop?.claim(name, isMove: isMove) == false { try await refuseReplacing(name) }
           trace.add(kv.value, at: name)
           let source = KeyChange(key: kv.key, old: kv)  // The source's deletion. A copy uses only its condition.
           let target = KeyChange(
@@ -131,8 +133,17 @@ private struct Transfer {
     invocation.report("\(keyCount(count)) \(done)\(destinationText)", ["keys": .count(count)] + outcome.fields)
     // Skip the notes for a script that reads JSON: it has the counts, and may parse stdout and stderr together.
     if invocation.printsFields, !invocation.isTypedAtPrompt { return }
+    if invocation.session.stagedOverlay != nil { return }  // The loop's question has these facts.
     if !plan.isPreviewed { reportOverwritten(outcome.summary[.overwrite]) }
     if outcome.summary.detached.count > 0 { invocation.note(outcome.summary.detached.detachmentNote) }
+  }
+
+  /// Throws unless the key that an earlier item of a loop has written is gone again.
+  private func refuseReplacing(_ name: Data) async throws {
+    if !invocation[DryRun.flag], (try? await invocation.etcd.pairs(of: [name]).isEmpty) == true { return }
+    throw ShellError.badArguments(
+      "\(invocation.command.name) would replace \(invocation.quoted(name)), which an earlier item has written",
+      remedy: ShellError.remedyForSharedKey, at: destinationWord)
   }
 
   private func reportOverwritten(_ keys: ChangeSet.Sample) {
@@ -162,7 +173,7 @@ private struct Transfer {
   /// Refuses `.` and `..` segments that would become part of the key, unless --if-rev is given. Such segments refer to
   /// directories only at the start of a name, and only after `cd`.
   private func refuseDotSegments() throws(ShellError) {
-    let listed = destinationWord.itemParts.filter { $0.kind != .text }  // The dots of a listed name are already in it.
+    let listed = destinationWord.itemParts.filter(\.kind.isFullName)  // The dots of a listed name are already in it.
     let segments = destinationWord.bytes.split(separator: DirectoryPath.separator).filter { segment in
       !listed.contains { $0.range.overlaps(segment.indices) }
     }

@@ -55,7 +55,13 @@ extension Invocation {
   private func preview(
     _ request: PutRequest, when condition: WriteCondition?
   ) async throws -> WriteOutcome<PutResponse>? {
-    let plan = Plan(invocation: self)
+    var plan = Plan(invocation: self)
+    if isTypedAtPrompt, showsDiffs {
+      plan.show = { change in
+        guard change.kind == .overwrite else { return Differences(self).showKey(of: change) }
+        console.writeRaw(maskedLines(of: change).map { $0 + "\n" }.joined())
+      }
+    }
     let outcome = try await plan.dryRunEtcd.put(request, when: condition)
     if case .refused = outcome { return outcome }
     let transaction = TxnRequest.with { $0.success = [.with { $0.requestPut = request }] }

@@ -23,7 +23,7 @@ struct PipedPut {
   func run() async throws {
     var request = options.requestWithoutValue(for: invocation)
     let old = try await invocation.etcd.pair(request.key).kv
-    guard let (output, source) = try await runPipeline(for: request.key, replacing: old?.value) else { return }
+    let (output, source) = try await runPipeline(for: request.key, replacing: old?.value)
     try invocation.refuseRecord(output, of: request.key, printedAs: invocation.inner?.flags.given(GlobalFlags.format))
     request.value = output
     if let old, wentThroughProgram { request.value = try inStoredForm(output, of: old) }
@@ -53,38 +53,29 @@ struct PipedPut {
   private var beginsWithProgram: Bool { invocation.inner?.command.runsSystemLine == true }
   private var wentThroughProgram: Bool { beginsWithProgram || invocation.inner?.redirection != nil }
 
-  /// Returns the pipeline's output, and the value that it has read, if any. Nil if a dry run has skipped its programs.
-  private func runPipeline(for key: Data, replacing old: Data?) async throws -> (output: Data, source: Data?)? {
-    let session = invocation.session
-    let result = KeptResult(errors: session.console, isExact: true)
-    let output = Console(sink: result, to: .redirection())
-    let trace = ValueTrace(for: invocation)  // Finds out whether the output contains secrets.
-    let skippedCountBefore = session.script.skippedSteps.count
+  /// Returns the pipeline's output, and the value that it has read, if any.
+  private func runPipeline(for key: Data, replacing old: Data?) async throws -> (output: Data, source: Data?) {
     let lastRead = Mutex<Data?>(nil)
+    let captured: (result: KeptResult, trace: TracedValue)?
     do {
-      try await Self.$sourceObserver.withValue(Observer { value in lastRead.withLock { $0 = value } }) {
-        try await invocation.runInner(on: output, tracedBy: trace)
+      captured = try await Self.$sourceObserver.withValue(Observer { value in lastRead.withLock { $0 = value } }) {
+        try await invocation.captureInner(as: "the pipeline's output", isExact: true)
       }
     } catch let failure as ExitAfterReport {
       throw ShellError(
         "the pipeline failed with status \(failure.status), so nothing was written", status: failure.status)
     }
-    if session.script.skippedSteps.count != skippedCountBefore {
-      let advice = session.settings.writes.runsKeptPrograms ? "" : "; pass --run-let to run the program"
-      invocation.inform("the dry run cannot show the new value of \(invocation.words[0].shown)\(advice)")
-      return nil
+    guard let (result, trace) = captured else {
+      throw invocation.unknownInDryRun("the new value of \(invocation.words[0].shown)")
     }
-    output.flush()
     let source = lastRead.withLock { $0 }
     let value = Data(result.value)
-    guard !value.isEmpty, !result.isFull else {
-      throw ShellError("the pipeline's output is \(result.isFull ? "too large" : "empty"), so nothing was written")
-    }
+    if value.isEmpty { throw ShellError("the pipeline's output is empty, so nothing was written") }
     // Reject `null`, because jq prints it for a field that doesn't exist.
     if value.trimmed.elementsEqual("null".utf8) {
       throw ShellError("the pipeline's output is null, so nothing was written", remedy: "check the field's name")
     }
-    invocation.traceWrite(of: value, to: key, from: [trace.result(result.value)])
+    invocation.traceWrite(of: value, to: key, from: [trace])
     guard wentThroughProgram else { return (value, source) }
     return (self.value(of: Data(result.output), from: source, replacing: old), source)
   }

@@ -46,6 +46,7 @@ struct PromptPut {
   }
 
   private func informOfDetachment(from lease: Int64) {
+    if invocation.session.stagedOverlay != nil { return }  // The loop's question names these keys.
     invocation.inform(
       """
       the key will no longer expire, because it was detached from lease \(leaseText(lease)); use --ignore-lease to \

@@ -28,6 +28,8 @@ struct DetailedListing {
   private let keyCounts: KeyMap<Int>
   private let showsExtras: Bool
   private let showsValues: Bool
+  /// True for a filter such as awk, which needs the same columns in every listing, and one word in each.
+  private let hasFixedColumns: Bool
   private let ages: RevisionTimes?
   private var unread: ArraySlice<Name>
   private var entries: [Entry] = []
@@ -42,7 +44,8 @@ struct DetailedListing {
     unread = names[...]
     showsExtras = isLong && invocation.showsExtrasInTable
     showsValues = showsExtras && invocation.personReadsResults  // In a pipe, a search for a name would match values.
-    ages = invocation.knownAges
+    hasFixedColumns = invocation.typedPipeProgram != nil && !invocation.feedsPager
+    ages = invocation.knownAges ?? (hasFixedColumns ? RevisionTimes() : nil)
   }
 
   /// The keys that have been read, which after ``sort(by:)`` is all of them.
@@ -95,7 +98,9 @@ struct DetailedListing {
     var details: [Records.Field]
     if let kv {
       let lease: Records.Field = kv.lease == 0 ? .nothing : .text(leaseText(kv.lease))
-      details = [.size(Int64(kv.value.count)), .count(kv.modRevision), lease]
+      details = [
+        hasFixedColumns ? .count(kv.value.count) : .size(Int64(kv.value.count)), .count(kv.modRevision), lease,
+      ]
     } else {
       details = [.nothing, .nothing, .nothing]  // A directory has no size, revision or lease.
     }
@@ -124,8 +129,9 @@ struct DetailedListing {
 
   private func records(of entries: ArraySlice<Entry>, timesLeft: [Int64: Int64]) -> Records {
     var names = ["size", "revision", "lease"]
+    if showsExtras { names.append("ttl") }
     if ages != nil { names.append("age") }
-    if showsExtras { names += ["ttl", "keys"] }
+    if showsExtras { names.append("keys") }
     names.append(heading)
     if showsValues { names.append("value") }
     var table = Records(names)
@@ -134,7 +140,9 @@ struct DetailedListing {
       guard showsExtras else { return entry.details + [name] }
       let timeLeft: Records.Field = timesLeft[entry.lease].map { .text("\($0)s") } ?? .nothing
       let keyCount: Records.Field = keyCounts[entry.key].map { .count($0) } ?? .nothing
-      return entry.details + [timeLeft, keyCount, name] + (showsValues ? [entry.preview()] : [])
+      var details = entry.details
+      details.insert(timeLeft, at: 3)  // After the lease.
+      return details + [keyCount, name] + (showsValues ? [entry.preview()] : [])
     }
     var columns: [String: TableLayout.Column] = ["size": .number, "revision": .number]
     if showsExtras { columns.merge(["lease": .low, "ttl": .number, "keys": .number, "value": .preview]) { $1 } }
@@ -145,6 +153,7 @@ struct DetailedListing {
     let remedy = entries.contains { $0.lease != 0 } ? "use `get` or `lease of KEY`" : nil
     // The default advice for a truncated table suggests an output format that has no values. So if values are shown,
     // replace that advice.
-    return table.laidOut(showsValues ? TableLayout(columns, remedy: remedy) : TableLayout(columns))
+    return table.laidOut(
+      showsValues ? TableLayout(columns, remedy: remedy) : TableLayout(columns, keepsEmptyColumns: hasFixedColumns))
   }
 }

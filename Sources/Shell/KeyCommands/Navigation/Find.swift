@@ -60,7 +60,7 @@ extension Command {
     }
     try await listing.end()
     if listing.isEmpty, directories.count == 0 {
-      try await invocation.requireDirectoryForLoop(at: 1)
+      try await invocation.noteMissingDirectoryForLoop(at: 1)
       await invocation.hintAtEmptyResult("no names match \(Quoting.shown(text))", under: prefix)
     }
     // Mention the matching directories to a person, and to a script only if no key was listed.

@@ -58,6 +58,16 @@ extension Command {
     let filter = invocation.filter(at: index)
     let listsAll = invocation[isRecursive] || invocation[Scope.prefix]
     var isEmpty = true
+    func add(_ name: Data, isKey: Bool) {
+      // Don't list a key named like the directory itself for a script, because a recursive script would loop on it.
+      let isForPerson = invocation.personReadsResults || (invocation[isLong] && invocation.showsTypedTables)
+      guard name == prefix, !isForPerson, !listsAll, !invocation.isPattern(at: index) else {
+        return listing.add(name, isKey: isKey)
+      }
+      invocation.inform(
+        "there is also a key with the same name as the directory",
+        run: [invocation.suggestion("get", keys: [prefix], areKeys: true)])
+    }
     if listsAll || !filter.isEmpty {
       var pages = try await invocation.scan(KeyRange(prefix: prefix), filter, keysOnly: true)
       var previousEntry: Data?
@@ -69,7 +79,7 @@ extension Command {
             listsAll ? (kv.key, false) : DirectoryPath.entry(of: kv.key, below: filter.match(in: kv.key) ?? prefix)
           if entry != previousEntry {
             previousEntry = entry
-            listing.add(entry, isKey: entry == kv.key)
+            add(entry, isKey: entry == kv.key)
             keysInEntry = 0
           }
           keysInEntry += 1
@@ -81,16 +91,8 @@ extension Command {
       var lister = DirectoryLister(below: prefix, on: invocation.listingClient, at: invocation.viewpoint.revision)
       while let entry = try await lister.next() {
         isEmpty = false
-        // Don't list a key named like the directory itself for a script, because a recursive script would loop on it.
-        let isForPerson = invocation.personReadsResults || (invocation[isLong] && invocation.showsTypedTables)
-        if entry.name == prefix, !isForPerson {
-          invocation.inform(
-            "there is also a key with the same name as the directory",
-            run: [invocation.suggestion("get", keys: [prefix], areKeys: true)])
-        } else {
-          listing.add(entry.name, isKey: entry.isKey)
-          listing.directoryCounts?.add(entry, at: lister.revision)
-        }
+        add(entry.name, isKey: entry.isKey)
+        listing.directoryCounts?.add(entry, at: lister.revision)
         if lister.needsRead { listing.showColumns() }
       }
     }
@@ -104,11 +106,12 @@ extension Invocation {
     reportRow(["key": .key(key)]) { console.writeLine(shownKey(key, isKey: isKey)) }
   }
 
-  /// Throws if a search for `each` has named a missing directory, which would otherwise pass for a job well done.
-  func requireDirectoryForLoop(at index: Int) async throws {
+  /// Notes that a search for `each` has named a directory without keys, which may be either mistyped or cleaned up.
+  func noteMissingDirectoryForLoop(at index: Int) async throws {
     guard feedsLoop, !directory(at: index).isEmpty, !isPattern(at: index), !self[Scope.prefix] else { return }
     let request = RangeRequest(KeyRange(prefix: prefix(at: index)), at: viewpoint.revision) { $0.countOnly = true }
-    if try await listingClient.range(request).count == 0 { _ = try await requireKey(directory(at: index)) }
+    guard try await listingClient.range(request).count == 0 else { return }
+    try session.notePossibleMistake(Warning("there are no keys in \(quoted(prefix(at: index))) to search"))
   }
 
   /// Reads a directory argument as a single key, as `ls` did in etcdctl v2. Throws if that key doesn't exist.

@@ -13,8 +13,8 @@ extension Command {
     "undo", group: .revisions, summary: "Undoes this session's most recent write",
     flags: [isPartial.flag] + Plan.flags,
     details: """
-      Restores the keys to their state before the last command that wrote to them. Repeat undo to go further back. At
-      the prompt, `source FILE` counts as one command, and undo skips commands that changed no keys.
+      Restores the keys to their state before the last command that wrote to them. Repeat undo to go further back. A
+      loop counts as one command. At the prompt, so does `source FILE`, and undo skips commands that changed no keys.
       It asks for confirmation, except when you undo a single-key write from the previous line.
 
       The prompt keeps up to 64 MB of previous values in memory, so undo also works after a compaction. For larger

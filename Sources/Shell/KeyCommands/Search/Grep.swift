@@ -149,7 +149,7 @@ extension Invocation {
   fileprivate func explain(_ tally: GrepTally, of options: GrepOptions, isOutputEmpty: Bool) async throws {
     guard tally.hasKeys else {
       if isPattern(at: 1) { throw noMatch(for: words[1]) }
-      try await requireDirectoryForLoop(at: 1)
+      try await noteMissingDirectoryForLoop(at: 1)
       await hintAtEmptyResult("there are no keys to search", under: prefix(at: 1))
       return await hintAtWildcard(in: directory(at: 1))
     }

@@ -86,10 +86,10 @@ extension Binder {
 extension CommandTable.Parsed {
   fileprivate func checkIsRepeatable(at word: Word) throws(ShellError) {
     let replacedFiles = systemLine?.outline.commands.flatMap { $0.targets(onlyReplaced: true) } ?? []
-    if replacedFiles.contains(where: { !$0.text.hasPrefix("/dev/") }) {
+    if replacedFiles.contains(where: { !$0.text.hasPrefix("/dev/") && $0.variables.isEmpty && !$0.isComputed }) {
       throw .badArguments(
-        "> cannot follow `each`, because the file would be replaced for each item",
-        remedy: "use >> to append to the file", at: redirection?.output?.sign ?? word)
+        "the file after > would be replaced for each item", remedy: ShellError.remedyForSharedFile,
+        at: redirection?.output?.sign ?? word)
     }
     if effects.contains(.readsInput), redirection?.input == nil {
       throw .badArguments(

@@ -3,13 +3,19 @@ import ShellLanguage
 
 extension Guards {
   /// Throws for `/tenants/$t/quota` if `$t` is `/tenants/a/`, because the line takes the item for a short name.
+  /// Also throws if it takes a whole row of a listing for a name.
   func checkListedNames(in parsed: CommandTable.Parsed) throws(ShellError) {
     let slash = DirectoryPath.separator
     for index in parsed.words.indices where !parsed.words[index].itemParts.isEmpty {
       let word = parsed.words[index]
       let parameter = parsed.command.parameter(at: index)
       guard parameter.isKey || parameter.kind == .directory else { continue }
-      for part in word.itemParts where part.kind != .text {
+      if word.itemParts.contains(where: { $0.kind == .row }) {
+        throw .badArguments(
+          "the item is a whole line of the listing, and not a name",
+          remedy: "pipe the listing directly to `each`, or pick the name with a filter such as awk or jq", at: word)
+      }
+      for part in word.itemParts where part.kind.isFullName {
         guard word.bytes[..<part.range.lowerBound].last == slash, word.bytes[part.range].first == slash else {
           continue
         }

@@ -37,7 +37,9 @@ struct ArgumentResolver: Sendable {
         typed.flags.all(Scope.exclusions), optional: typed.flags.all(Scope.optionalExclusions), from: typed.viewpoint)
     }
     if typed.mayHavePatterns { invocation = try await invocation.resolvingTypedKeys(isNested: isNested) }
-    return resolvingDirectories(in: invocation)
+    invocation = resolvingDirectories(in: invocation)
+    if let loop = RunningLoop.current, !isNested { invocation.spare(loop.excluded) }
+    return invocation
   }
 
   func checkScope(of typed: Invocation) throws {
@@ -96,6 +98,16 @@ extension Invocation {
   var ownArgumentIndices: Range<Int> {
     guard command.syntax == .programAfterDashes, let wordsBeforeDashes else { return words.indices }
     return 0..<wordsBeforeDashes
+  }
+
+  /// Leaves out the keys as if `--exclude` had named them, if the command selects many keys for a write.
+  fileprivate mutating func spare(_ keys: SparedKeys) {
+    guard command.effects.contains(.writesKeys) || selectsForWrite, let first = command.parameters.first,
+      selectsMany || flags[Scope.directory] || first.isPrefix, first.isKey || first.kind == .directory,
+      command.flags.contains(where: { $0.name == Scope.exclusions.flag.name }),
+      keys.first(in: KeyRange(prefix: prefix(at: 0))) != nil
+    else { return }
+    spared = keys
   }
 
   fileprivate func revisionFromFlag(at word: Word) async throws -> Int64 {

@@ -26,8 +26,12 @@ extension Invocation {
     var filter = patterns[index] ?? KeyFilter()
     if let exclusions {
       filter.exclusions += exclusions.patterns
-      filter.didExclude = exclusions.recordExcluded
+      filter.didExclude = { [list = feedsLoop ? ItemList.current : nil] key in
+        exclusions.recordExcluded(key)
+        list?.add(excluded: key)
+      }
     }
+    filter.spared = spared
     return filter
   }
 

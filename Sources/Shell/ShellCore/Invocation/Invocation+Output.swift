@@ -48,6 +48,11 @@ extension Invocation {
       return out.bytes.split(separator: UInt8(ascii: "\n")).forEach(document.add(row:))
     }
     do { try writer.write(output, part: part, to: &out) } catch { throw ShellError(error) }
+    if context.feedsLoop {
+      // A table begins with a border and its headings, and `lease list` with a count.
+      let count = if format == .table { 2 } else if case (.simple, .leaseLeases) = (format, output) { 1 } else { 0 }
+      ItemList.current?.add(headings: count, of: out.bytes)
+    }
     if writer.escapesControls { console.writeRaw(out.bytes) } else { console.write(out.bytes) }
   }
 

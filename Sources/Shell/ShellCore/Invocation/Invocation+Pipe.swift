@@ -34,7 +34,7 @@ extension Invocation {
   /// True if the pipe's first program works on lines.
   package var feedsTextTool: Bool { pipeReader == .text && format == .simple }
 
-  var feedsPager: Bool { typedPipeProgram.map(Self.pagers.contains) ?? false }
+  package var feedsPager: Bool { typedPipeProgram.map(Self.pagers.contains) ?? false }
 
   /// The lines of a text as they are stored, because a search would miss escaped quotes. Other values take one line.
   package func searchableLines(of value: Data) -> [String] {
@@ -93,7 +93,7 @@ extension Invocation {
 }
 
 extension SystemLine {
-  fileprivate static let jsonTools: Set = ["jq", "gojq", "jaq", "yq"]
+  static let jsonTools: Set = ["jq", "gojq", "jaq", "yq"]
 
   /// True if the first program parses its input as JSON, which `jq -R` doesn't.
   var readsJSON: Bool {

@@ -20,6 +20,10 @@ struct OutputPipe: Sendable {
   private let kind: Operator
   private let session: Session
   private let output: Console?
+  /// The list that the programs fill for `each`.
+  private let list: ItemList?
+  /// Decides the form of the command's output, which `| each` must not change.
+  private let finalOutput: Console?
 
   /// - Parameter output: receives the output of the last program; nil for the process's own.
   init(
@@ -28,7 +32,9 @@ struct OutputPipe: Sendable {
   ) {
     effects = command.allEffects
     context = command.context
-    let format = command.flags.given(GlobalFlags.format) ?? (output?.isPlain == true ? .simple : session.format)
+    list = context.feedsLoop ? ItemList.current : nil
+    finalOutput = if let list { list.finalOutput } else { output }
+    let format = command.flags.given(GlobalFlags.format) ?? (finalOutput?.isPlain == true ? .simple : session.format)
     printsText =
       format == .simple && command.command.needsNode && command.command.name != "get" && !effects.contains(.backsUp)
     line = target.line
@@ -75,9 +81,9 @@ struct OutputPipe: Sendable {
   private var replacedFile: String? { line.files(with: session.variables, onlyReplaced: true).last }
 
   private var destination: Console.Destination {
-    let isTypedPipe = kind == .pipe && !line.isFromAlias && output == nil
+    let isTypedPipe = kind == .pipe && !line.isFromAlias && finalOutput == nil
     return .redirection(
-      replacedFile: replacedFile, isPlain: output?.isPlain == true,
+      replacedFile: replacedFile, isPlain: finalOutput?.isPlain == true,
       typedProgram: isTypedPipe ? line.firstWords.first : nil)
   }
 
@@ -89,7 +95,7 @@ struct OutputPipe: Sendable {
     let isEndless = effects.contains(.keepsRunning)
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
     let isWaiting = !effects.isDisjoint(with: Session.waitingEffects)
-    let sink = ProgramOutput(errors: session.console, holdsErrors: !isWaiting) { onExit in
+    let sink = ProgramOutput(errors: session.console, holdsErrors: !isWaiting, list: list) { onExit in
       if let path = line.plainFile(with: session.variables),
         let file = RedirectedFile(path, appends: kind == .append, onFailure: onExit)
       {
@@ -157,6 +163,13 @@ struct OutputPipe: Sendable {
         "exit status \(status)", cause: "the command's output is text, and not JSON",
         remedy: "add `-w ndjson` before the |", status: status, at: sign)
     }
+    if status == 1, RunningLoop.current?.runsFile == false, let last = line.commands.last,
+      last.isPredicate || SystemLine.jsonTools.contains(last.decidingName)
+    {
+      throw ShellError(
+        "exit status 1", cause: "\(last.decidingName) has this status for \"no\", which may be a failed check",
+        remedy: "to search many values, use `grep TEXT DIR`; to go on after a \"no\", add `|| true`", at: sign)
+    }
     // At the prompt, add no message: the program has printed its own, or its status only means "not found". A `put`
     // that stores the pipeline has a message of its own.
     if session.mode == .prompt || context.feedsPut, program.unreportedFailure == nil {
@@ -192,6 +205,7 @@ private final class ProgramOutput: Console.Sink {
   private let started = Mutex<(any OutputReceiver)?>(nil)
   private let errors: Console
   private let holdsErrors: Bool
+  private let list: ItemList?
   private let start: @Sendable (_ onExit: @escaping @Sendable () -> Void) -> any OutputReceiver
   private let onExit: @Sendable (_ hasUnreadOutput: Bool) -> Void
 
@@ -199,12 +213,13 @@ private final class ProgramOutput: Console.Sink {
   ///   - holdsErrors: true if errors can wait until the program has left the terminal.
   ///   - onExit: called when the program ends, and again, with `true`, for each output that comes later.
   init(
-    errors: Console, holdsErrors: Bool,
+    errors: Console, holdsErrors: Bool, list: ItemList?,
     start: @escaping @Sendable (_ onExit: @escaping @Sendable () -> Void) -> any OutputReceiver,
     onExit: @escaping @Sendable (_ hasUnreadOutput: Bool) -> Void
   ) {
     self.errors = errors
     self.holdsErrors = holdsErrors
+    self.list = list
     self.start = start
     self.onExit = onExit
   }
@@ -229,6 +244,7 @@ private final class ProgramOutput: Console.Sink {
       let text = String(decoding: bytes, as: UTF8.self)
       return holdsErrors ? errors.writeError(text) : errors.writeAtOnce(text)
     }
+    list?.add(text: bytes)
     if hasExited.load(ordering: .relaxed) { onExit(true) } else { program.write(bytes) }
   }
 }

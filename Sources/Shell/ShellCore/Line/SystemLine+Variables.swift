@@ -82,7 +82,7 @@ extension SystemLine {
 
 extension SystemToken {
   /// The word with `~` and its variables expanded. Nil for a name such as `out-$(date)`.
-  fileprivate func path(with values: Variables) -> String? {
+  func path(with values: Variables) -> String? {
     isComputed ? nil : String(decoding: HomePath.expanded(expanded(with: values)), as: UTF8.self)
   }
 

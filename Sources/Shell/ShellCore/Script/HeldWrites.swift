@@ -44,10 +44,11 @@ package struct HeldWrites {
   }
 
   /// Returns true, after telling the user, if this is a dry run that skips the system shell line.
+  ///
+  /// - Parameter isCaptured: true if the script depends on the line's result, so that `--run-let` runs it.
   func skips(_ line: SystemLine, named name: String, isCaptured: Bool) throws(ShellError) -> Bool {
     guard settings.writes.isDryRun else { return false }
-    // A dry run may run a program whose output `let` captures, provided that it redirects to no file.
-    if isCaptured, settings.writes.runsKeptPrograms, line.files(with: session.variables).isEmpty {
+    if isCaptured, settings.writes.runsKeptPrograms, !line.writesFile {
       if let file = script.skippedSteps.file(namedIn: line) { throw skippedFileError(file, at: nil) }
       return false
     }
@@ -108,7 +109,7 @@ package struct HeldWrites {
           try await commit(overlay)
         }
       }
-      return status
+      return !isFailed && script.skippedSteps.isResultUnknown ? ExitStatus.unsupported : status
     } catch {
       let error = ShellError(any: error)
       console.writeErrorLine("Error: \(session.describe(error))")
@@ -121,6 +122,12 @@ package struct HeldWrites {
   private func showDifferences(in overlay: OverlayEtcd, isFailed: Bool, _ show: ShowDifferences) async throws {
     let (changes, rewrittenCount, revisions) = try await overlay.differences()
     show(changes, revisions)
+    if script.skippedSteps.isResultUnknown {
+      printJSONOutcome([
+        "dry run": .flag(true), "incomplete": .flag(true), "left out": .count(script.skippedSteps.count),
+      ])
+      return console.writeErrorLine("dry run: the changes are not known, because they depend on a skipped step")
+    }
     let created = changes.count { $0.kind == .create }
     let overwritten = changes.count { $0.kind == .overwrite }
     let deleted = changes.count { $0.kind == .delete }

@@ -8,6 +8,8 @@ package struct SkippedSteps: Sendable {
   package private(set) var count = 0
   /// True if a skipped step was an external program, which may write any file.
   package private(set) var hasPrograms = false
+  /// True if a skipped step was to give a list or a stored value.
+  var isResultUnknown = false
   private var paths: Set<String> = []
 
   package var fileCount: Int { paths.count }

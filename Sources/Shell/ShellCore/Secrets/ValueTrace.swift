@@ -103,7 +103,7 @@ package final class ValueTrace: Sendable {
 
 extension Invocation {
   /// Runs the command inside a wrapper, and collects the sources of its output.
-  package func runInner(on output: Console, tracedBy trace: ValueTrace) async throws {
+  func runInner(on output: Console, tracedBy trace: ValueTrace) async throws {
     for parsed in inner?.layers ?? [] {
       var variables = parsed.systemLine.map { session.variables.tracedValues(namedIn: $0.text) } ?? []
       let printsArguments = parsed.command.syntax == .literal || parsed.command.syntax == .quotation

@@ -88,6 +88,7 @@ extension Session {
     let page = output == nil && isPaged(parsed, settings) ? Page(on: console) : nil
     // Make writes conditional on the script's locks, if it has any. Other commands get a client that can't write.
     var etcd: any Etcd = mayWrite ? (jobs.fence(position.etcd) ?? position.etcd) : ReadOnlyEtcd(position.etcd)
+    if mayWrite, let loop = RunningLoop.current { etcd = loop.guarding(etcd) }
     var recorder: WriteRecorder?
     if mayWrite, conventions.keepsJournal, !effects.contains(.undoes), stagedOverlay == nil {
       recorder = WriteRecorder(

@@ -21,7 +21,7 @@ extension Session {
     withWriteLog { $0.beginLine(name, text: text.truncated(to: Self.quotedLineWidth)) }
   }
 
-  /// What `undo` reverses: the last command in a script, and the last line at the prompt.
+  /// What `undo` reverses: the last command or loop in a script, and the last line at the prompt.
   package var lastWrite: RecordedWrite? { withWriteLog { $0.journal }.last(wholeLine: isTypedAtPrompt) }
 
   /// The commands after the last write, which `undo` skips because they changed no keys.

@@ -10,6 +10,8 @@ package final class KeptResult: Console.Sink {
     var value: [UInt8]?
     var revision: Int64?  // The revision that the command read or wrote, which is stored with the variable.
     var isFull = false
+    /// The length of the output of the loop's finished items.
+    var itemsEnd = 0
   }
 
   package static let limit = SizeLimit.standard
@@ -47,6 +49,17 @@ package final class KeptResult: Console.Sink {
       if state.output.count + bytes.count - finalNewline > Self.limit.bytes { state.isFull = true }
       if !state.isFull { state.output += bytes }
     }
+  }
+
+  /// Turns the result of a loop's item into a line of the output, so that the next item doesn't replace it.
+  package func endItem() {
+    let value = state.withLock { state in
+      state.revision = nil
+      if state.value != nil { state.output.removeSubrange(state.itemsEnd...) }
+      return state.value.take()
+    }
+    if let value { write(value + [UInt8(ascii: "\n")], toErrors: false) }
+    state.withLock { $0.itemsEnd = $0.output.count }
   }
 
   /// Takes a key's value, byte for byte.

@@ -23,6 +23,26 @@ struct EachPromptTests {
     #expect(try await prompt.contents == ["/t/a/x=1", "/t/b/x=1"])
   }
 
+  @Test("The question shows the differences and the lost leases, and nothing is reported as done")
+  func differences() async throws {
+    let prompt = try await AnsweredPrompt(keys: ["/t/a", "/u/a"])
+    try await prompt.type("put /t/b 1 --ttl 60\nput /t/password hunter2")
+    #expect(
+      try await prompt.type("ls /t | each k put $k down", answering: "n") == """
+        ~ /t/a 1 → down
+        ~ /t/b 1 → down
+        ~ /t/password ***
+        these keys would no longer expire: /t/b
+        overwrite 3 keys? [y/N]\u{20}
+        nothing was written
+
+        """)
+    #expect(try await !prompt.type("ls /u | each k cp $k /t/b", answering: "n").contains(/was overwritten|detached/))
+    #expect(try await prompt.type("put /t/a 2 --dry-run").hasPrefix("~ /t/a 1 → 2\n"))
+    let many = try await AnsweredPrompt(keys: (10..<30).map { "/t/\($0)" })
+    #expect(try await many.type("ls /t | each k put $k 2", answering: "l", "n").contains("~ /t/29 1 → 2"))
+  }
+
   @Test("Nothing is written if a key changes during the question, even beyond the first transaction")
   func conflict() async throws {
     let prompt = try await AnsweredPrompt(keys: (100..<400).map { "/j/\($0)" })

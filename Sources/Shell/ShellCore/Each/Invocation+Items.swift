@@ -1,0 +1,105 @@
+import Documents
+import Essentials
+import GoText
+import Keyspace
+import ShellInput
+import ShellLanguage
+import ShellTerminal
+
+extension Invocation {
+  /// Runs the source of `each` to its end.
+  ///
+  /// - Returns: the items, and the keys within listed directories that `--exclude` has left out.
+  package func items() async throws -> (items: [Item], excluded: [Data]) {
+    let list = ItemList(for: self)
+    guard inner?.systemLine != nil else {
+      let output = Console(sink: DiscardedOutput(errors: session.console), to: .redirection(isPlain: true))
+      try await ItemList.$current.withValue(list) { try await runInner(on: output) }
+      let listing = try list.take()
+      return (listing.items, listing.excludedWithinItems)
+    }
+    let (result, trace) = try await ItemList.$current.withValue(list) {
+      try await captureInner(as: "the list for `each`", isExact: true, ifTooLarge: "select fewer items")
+        ?? { throw unknownInDryRun("the items of `each`") }()
+    }
+    willPrint(variables: [trace])  // For a `let` around the whole line.
+
+    let listing = try list.take()
+    let names = try listing.namesForFilter()
+    let rows = Set(listing.text.split(separator: UInt8(ascii: "\n")))
+    // A listing's bytes are exact. Other output may be a file as an editor has saved it.
+    var rest = (list.isListing ? result.output : try TextFileReader.text(of: result.output, name: "the list"))[...]
+    var number = 0
+    while !rest.isEmpty {  // `split` would hold all lines before the list could refuse them.
+      var line = rest.prefix { $0 != UInt8(ascii: "\n") }
+      rest = rest.dropFirst(line.count + 1)
+      number += 1
+      if !list.isListing { line = try Self.item(inLine: line, number) }
+      let bytes = Array(line)
+      if let kind = names[bytes] {  // A name that a filter such as `grep` has passed on is still that key.
+        list.add(Item(bytes: bytes, kind: kind, trace: trace.part(bytes)))
+      } else if !line.isEmpty, !listing.headings.contains(line) {
+        list.add(Item(bytes: bytes, kind: rows.contains(line) ? .row : .text, trace: trace.part(bytes), line: number))
+      }
+    }
+    return (try list.take().items, listing.excludedWithinItems)
+  }
+
+  /// Returns a program's line without its mark and line end, or nothing if it is blank. Throws for invisible characters
+  /// at its edges, because the trimmed line could name another key.
+  private static func item(inLine whole: ArraySlice<UInt8>, _ number: Int) throws(ShellError) -> ArraySlice<UInt8> {
+    let line = TextFile.withoutMark(whole.last == UInt8(ascii: "\r") ? whole.dropLast() : whole)
+    func refusal(_ problem: String, remedy: String) -> ShellError {
+      ShellError(
+        "line \(number) of the list \(problem)", cause: "`each` has not run any command",
+        remedy: "\(remedy); for the exact names of keys, pipe a listing such as `keys` to `each`",
+        status: ExitStatus.invalidInput)
+    }
+    if line.trimmed.isEmpty { return [] }
+    guard line.trimmed.count == line.count else {
+      throw refusal(
+        "begins or ends with white space", remedy: "to trim it, add `| sed 's/^[[:space:]]*//; s/[[:space:]]*$//'`")
+    }
+    guard String(validating: line, as: UTF8.self) != nil else {
+      throw refusal("is not in UTF-8", remedy: "convert it, as with `| iconv -f latin1 -t utf-8`")
+    }
+    guard let scalar = TextFile.invisibleEdge(of: line) else { return line }
+    let code = scalar.value.hexadecimal(digits: 4, uppercase: true)
+    throw refusal("begins or ends with the invisible character U+\(code)", remedy: "remove that character")
+  }
+}
+
+extension ItemList.Contents {
+  /// The listed names with their kinds. Throws if a filter could not have passed on one of them.
+  fileprivate func namesForFilter() throws(ShellError) -> [[UInt8]: ItemKind] {
+    for name in items.map(\.bytes) {
+      let isBinary = name.contains(0) || String(validating: name, as: UTF8.self) == nil
+      guard isBinary || name.contains(where: "\n\r".utf8.contains) else { continue }
+      let problem =
+        isBinary
+        ? "is not text, so a program may drop it" : "has a line break, so a program would take it for other names"
+      throw ShellError(
+        "\(Quoting.shown(name)) \(problem)",
+        remedy: "pipe the listing directly to `each`, and leave out names with --exclude",
+        status: ExitStatus.invalidInput)
+    }
+    return Dictionary(items.map { ($0.bytes, $0.kind) }) { $1 }
+  }
+
+  /// `rm -r` takes a listed key for a directory too.
+  fileprivate var excludedWithinItems: [Data] {
+    if excluded.isEmpty { return [] }
+    let directories = KeySet(keys: items.map { DirectoryPath.prefix(of: Data($0.bytes)) })
+    return excluded.map(\.data).filter { key in
+      key.indices.contains { key[$0] == DirectoryPath.separator && directories.contains(key[...$0]) }
+    }
+  }
+}
+
+extension TracedValue {
+  /// A part of the value, which is as secret as the whole. Nil if there is nothing to trace.
+  fileprivate func part(_ part: [UInt8]) -> TracedValue? {
+    guard !bytes.isEmpty, evidence != .none || !sourceKeys.isEmpty else { return nil }
+    return TracedValue(part, evidence: evidence, sourceKeys: sourceKeys)
+  }
+}

@@ -1,0 +1,125 @@
+import EtcdAPI
+import EtcdServer
+import TestSupport
+import Testing
+
+@testable import ShellCore
+@testable import ShellFlags
+@testable import ShellLanguage
+@testable import ShellTestSupport
+
+/// Crosses each listing in the command table with each command that writes, and with each guard.
+@Suite("A loop has the guards of its commands", .timeLimit(.minutes(15)))
+struct LoopGuardTests {
+  private static let secret = "Zq7wXk29pLmport"
+  private static let keys = ["/t/a/port", "/t/b/port", "/t/secrets/port", "/t/b/password/port"]
+
+  /// Each listing of `directory`, with the switch that it needs for `each`.
+  private static func listings(of directory: String) -> [(line: String, hasKeys: Bool)] {
+    CommandTable.standard.commands.compactMap { command in
+      guard let listsItems = command.listsItems else { return nil }
+      let switches = [""] + command.flags.filter { $0.kind == .bool }.map { "--\($0.name)" }
+      let scope = command.keyParameter?.namesMany == false ? " --prefix" : ""
+      let lines = switches.map { command.line($0 + scope, key: directory) }
+      let line = lines.first { line in
+        let parsed = try? CommandTable.standard.parse(line.split(separator: " ").map { Word(String($0)) })
+        return parsed.map { listsItems($0.flags) } == true
+      }
+      return (line!, command.keyParameter != nil)
+    }
+  }
+
+  /// The commands that change keys, leases, users or roles, and need no input.
+  private static let writers = Command.names { command in
+    let changesKeys = command.effects.contains(.writesKeys) && command.keyParameter != nil && command.name != "edit"
+    let takesName = [.lease, .user, .role].contains(command.parameters.first?.kind) && command.minimumWords == 1
+    return changesKeys || (takesName && ["delete", "revoke"].contains { command.name.hasSuffix($0) })
+  }
+
+  /// The forms of a writer for the item `$k`: for one key, and for a directory.
+  private static func bodies(of name: String) -> [String] {
+    let command = Command.named(name)
+    guard command.keyParameter != nil else { return ["\(name) $k"] }
+    let revision = name == "revert" ? " --rev 2" : ""
+    return ([""] + (command.hasSwitch("recursive") ? ["-r"] : [])).map {
+      command.line($0 + revision, key: "$k", target: "/copy$k")
+    }
+  }
+
+  private struct Result: Equatable {
+    var hasFailed: Bool
+    var showsSecret: Bool
+    var state: [String]
+  }
+
+  /// Runs lines on keys that have a history, a lease and a secret.
+  private func run(_ lines: String, _ configure: (inout Settings) -> Void = { _ in }) async throws -> Result {
+    let stage = try Stage(on: EtcdNode.boot())
+    _ = try await stage.node.txn(TxnRequest(Self.keys.map { .put($0, "first") }))
+    await stage.run(
+      "txn " + Self.keys.map { "put $key \(Self.secret)".replacing("$key", with: $0) }.joined(separator: "; "))
+    await stage.run(
+      "snapshot save backup.db\nput /t/a/port port --ttl 600\nput /t/b/port port\nuser add u:p\nrole add r")
+    stage.session.change(configure)
+    stage.session.changeVariables { $0.setParameter([], as: "empty") }
+    let outcome = await stage.run(lines)
+    let kvs = try await stage.node.range(RangeRequest(.all)).kvs
+    var state = kvs.map { String(decoding: $0.key + "=".utf8 + $0.value, as: UTF8.self) + ($0.lease == 0 ? "" : "~") }
+    state += try await stage.node.userList(.init()).users + stage.node.roleList(.init()).roles
+    await stage.session.end()
+    return Result(
+      hasFailed: outcome.status != 0, showsSecret: (outcome.output + outcome.errors).contains(Self.secret), state: state
+    )
+  }
+
+  /// The lines that do the loop's work one by one.
+  private func unrolled(_ listing: String, _ body: String) async throws -> String {
+    let stage = try Stage(on: EtcdNode.boot())
+    _ = try await stage.node.txn(TxnRequest(Self.keys.map { .put($0, "port") }))
+    await stage.run("lease grant 600\nuser add u:p\nrole add r")
+    let items = await stage.run("\(listing) | each k echo $k").output.split(separator: "\n")
+    await stage.session.end()
+    #expect(!items.isEmpty, "\(listing)")
+    return items.map { body.replacing("$k", with: $0) }.joined(separator: "\n")
+  }
+
+  @Test("An empty variable or a misspelt exclusion stops it, and an excluded key stays", arguments: writers)
+  func selection(name: String) async throws {
+    let untouched = try await run("echo")
+    for body in Self.bodies(of: name) {
+      for (listing, _) in Self.listings(of: "/t/$empty").filter(\.hasKeys) {
+        let result = try await run("\(listing) | each k \(body)")
+        #expect(result.hasFailed && result.state == untouched.state, "\(listing) | \(body)")
+      }
+      for (listing, _) in Self.listings(of: "/t/").filter(\.hasKeys) {
+        let misspelt = try await run("\(listing) --exclude secrts | each k \(body)")
+        #expect(misspelt.hasFailed && misspelt.state == untouched.state, "\(listing) | \(body)")
+        let result = try await run("\(listing) --exclude password | cat | each k \(body)")
+        #expect(
+          result.state.filter { $0.contains("password") } == ["/t/b/password/port=\(Self.secret)"],
+          "\(listing) | \(body)")
+      }
+    }
+  }
+
+  @Test("It is refused, hidden and undone like its commands in every mode", arguments: writers)
+  func modes(name: String) async throws {
+    let modes: [(inout Settings) -> Void] = [
+      { _ in }, { $0.writes = .dryRun() }, { $0.writes = .atomic }, { $0.isReadOnly = true },
+    ]
+    let untouched = try await run("echo")
+    let hasKeys = Command.named(name).keyParameter != nil
+    let listings = Self.listings(of: "/t/").filter { $0.hasKeys == hasKeys && $0.line != "member list" }
+    for body in Self.bodies(of: name) {
+      for (listing, _) in TestTier.sample(listings, every: 3, for: name) {
+        let (loop, lines) = ("\(listing) | each k \(body)", try await unrolled(listing, body))
+        for (index, mode) in modes.enumerated() {
+          let (actual, expected) = (try await run(loop, mode), try await run(lines, mode))
+          #expect(actual == expected, "\(loop) in mode \(index)")
+          guard index == 0, hasKeys, !actual.hasFailed, actual.state != untouched.state else { continue }
+          #expect(try await run("\(loop)\nundo").state == untouched.state, "undo of \(loop)")
+        }
+      }
+    }
+  }
+}

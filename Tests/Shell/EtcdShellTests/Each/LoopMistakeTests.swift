@@ -1,0 +1,203 @@
+import EtcdAPI
+import EtcdServer
+import Foundation
+import TestSupport
+import Testing
+
+@testable import ShellCore
+@testable import ShellTestSupport
+
+@Suite("Mistakes in loops, and their repairs", .timeLimit(.minutes(10)))
+struct LoopMistakeTests {
+  private static let plans = "/t/a/plan=free /t/b/plan=paid"
+
+  /// Runs lines on two tenants, with an empty `$empty`. `%` stands for a new folder.
+  private func run(_ lines: String, in mode: Session.Mode = .script, writes: WriteMode = .direct) async throws
+    -> (status: Int32, output: String, errors: String, keys: String)
+  {
+    let stage = try Stage(on: EtcdNode.boot(), mode: mode)
+    _ = try await stage.node.txn(TxnRequest([.put("/t/a/plan", "free"), .put("/t/b/plan", "paid")]))
+    stage.session.changeVariables { $0.setParameter([], as: "empty") }
+    stage.session.change { $0.writes = writes }
+    let outcome = await stage.run(lines.replacing("%/", with: stage.folder.path + "/"))
+    let keys = try await stage.contents().map { "\($0)=\($1.prefix { $0 != "@" })" }.sorted().joined(separator: " ")
+    await stage.session.end()
+    return (outcome.status, outcome.output, outcome.errors, keys)
+  }
+
+  private static let trim = "sed 's/^[[:space:]]*//; s/[[:space:]]*$//'"
+
+  /// A line, a part of its error, the repair that the error offers, and the keys after that.
+  private static let mistakes = [
+    ("keys $empty | each k del $k", "every key", "keys '' | each k del $k", ""),
+    ("keys /t/a$empty | each k del $k", "is empty", "keys /t/a | each k del $k", "/t/b/plan=paid"),
+    ("cd /t\ncd $empty\nls | each k rm -r $k", "last `cd`", "cd /t\nls | each k rm -r $k", ""),
+    (#"grep -l -e "$empty" -e x /t | each k del $k"#, "pattern is empty", "grep -l '' /t | each k del $k", ""),
+    ("find *$empty /t | each k del $k", "pattern is empty", "find '*' /t | each k del $k", ""),
+    ("export /t/$empty %/f", "is empty", "export /t/ %/f", plans),
+    ("alias g get --prefix /t/$empty\ntime g | gzip >> %/f", "is empty", "get --prefix /t/ | gzip >> %/f", plans),
+    (
+      "ls /t --exclude plam | each k rm -r $k", "--exclude-optional plam",
+      "ls /t --exclude-optional plam | each k rm -r $k", ""
+    ),
+    (
+      "keys /t/ | each k mv $k /one", "replaced for /t/b/plan", "keys /t/ | each k mv $k /archive$k",
+      "/archive/t/a/plan=free /archive/t/b/plan=paid"
+    ),
+    ("keys /t/ | each k cp $k /one", "/archive$NAME", "keys /t/a | each k cp $k /one", "/one=free \(plans)"),
+    (
+      "keys /t/ | each k get $k | cat | put /all", "one pipeline",
+      "get --prefix /t/ --print-value-only | tr -d '\\n' | put /all", "/all=freepaid \(plans)"
+    ),
+    (
+      "ls /t | each t get $t/plan > %/f", "basename",
+      #"ls /t | each t get $t/plan > "%/$(basename "$t").txt""# + "\n!cat %/a.txt %/b.txt | put /all",
+      "/all=freepaid \(plans)"
+    ),
+    (#"keys /t/ | each k get $k > "%/${k##*/}""#, "replaced for /t/b/plan", "export /t/ %/f", plans),
+    (
+      #"keys /t/ | each k !echo "$k" > "%/f$empty""#, "replaced for", #"keys /t/ | each k !echo "$k" > /dev/null"#,
+      plans
+    ),
+    ("ls /t | each t export $t %/f", "replaced for /t/b/", "ls /t | each t export $t", plans),
+    ("keys /t/ | each k get $k | grep paid", "grep TEXT DIR", "keys /t/ | each k get $k | grep paid || true", plans),
+    (
+      "ls -l /t/a | sort | each k del $k", "whole line", "ls -l /t/a | awk '{print $NF}' | each k del $k",
+      "/t/b/plan=paid"
+    ),
+    (
+      "!printf '/t/a/plan\\n/t/b/plan \\n' | each k del $k", trim,
+      "!printf '/t/a/plan\\n/t/b/plan \\n' | \(trim) | each k del $k", ""
+    ),
+    ("!printf '/t/a/plan\\n/b\\302\\240' | each k del $k", "line 2 of", "keys /t/ | each k del $k", ""),
+    (
+      "!printf '/t/a/plan\\nK\\366ln' | each k put $k 1", "iconv",
+      "!printf 'K\\366ln' | iconv -f latin1 -t utf-8 | each k put $k 1", "\(plans) Köln=1"
+    ),
+  ]
+
+  @Test(arguments: mistakes.indices, [Session.Mode.script, .prompt])
+  func refusal(index: Int, mode: Session.Mode) async throws {
+    let (line, message, repair, keys) = Self.mistakes[index]
+    let refused = try await run(line, in: mode)
+    #expect(
+      refused.status != 0 && refused.errors.contains(message) && refused.keys == Self.plans, "\(line): \(refused)")
+    let repaired = try await run(repair, in: mode)
+    #expect(repaired.status == 0 && repaired.keys == keys, "\(repair): \(repaired)")
+  }
+
+  @Test(
+    "Loops that look alike keep working",
+    arguments: [
+      ("ls /t | each t put /progress $t", "/progress=/t/b/ \(plans)"),
+      ("put /n 1\nls /t | each t get /n | sed s/^/1/ | put /n", "/n=111 \(plans)"),
+      ("!printf 'x\\nx\\n' | each h cp /t/a/plan /$h", "\(plans) /x=free"),
+      ("ls /t/a$empty | each k del $k", "/t/b/plan=paid"),
+      ("keys /t/ | each k get $k >> %/f\nput /all < %/f", "/all=freepaid \(plans)"),
+      (
+        "!printf 'cp $k /tmp\\nmv /tmp /scratch\\nmv /scratch $k.2\\n' > %/f\nkeys /t/ | each k source %/f",
+        "/t/a/plan.2=free /t/a/plan=free /t/b/plan.2=paid /t/b/plan=paid"
+      ),
+      ("!printf '/t/a/plan\\r\\n \\r\\n' | iconv -t UTF-16 | each k del $k", "/t/b/plan=paid"),
+      ("put '/t/c ' 1\nkeys /t/ | grep -v a/ | each k del $k", "/t/a/plan=free"),
+      ("put $'/t/\\xff' 1\nkeys /t/ -w json | each k del $k", ""),
+      ("grep -l x /none | each k del $k\nfind x /none | each k del $k", plans),
+      ("lease grant 60\nlease list | sort | each l lease revoke $l", plans),
+      ("let v = ls /t | each t get $t/plan\nput /v $v", "\(plans) /v=free\npaid"),
+    ])
+  func correct(lines: String, keys: String) async throws {
+    let result = try await run(lines)
+    #expect(result.status == 0 && result.keys == keys, "\(result)")
+  }
+
+  @Test(
+    "An item doesn't replace what an earlier one has moved or copied into a directory",
+    arguments: ["ls /t | each k mv -r $k /x/", "keys /t/ | each k cp $k /x/", "keys /t/ | each k source %/f"])
+  func collision(line: String) async throws {
+    let result = try await run("!echo 'mv $k /x/' > %/f\n\(line)")
+    #expect(
+      result.errors.contains("an earlier item") && result.keys.hasSuffix("/t/b/plan=paid /x/plan=free"), "\(result)")
+  }
+
+  @Test("A name that a filter may drop as binary is refused", arguments: ["\\xff", "\\x00"])
+  func binary(name: String) async throws {
+    let result = try await run("put $'/t/\(name)' 1\nkeys /t/ | grep -a /t/ | each k del $k")
+    #expect(result.status == 3 && result.keys.contains(Self.plans), "\(result)")
+  }
+
+  @Test(
+    "An excluded key is spared, or the command is refused",
+    arguments: [
+      ("ls /t %e | each k rm -r $k", 0), ("ls /t %e | cut -d/ -f3 | each k del -r /t/$k", 0),
+      ("ls /t %e | each k txn del -r $k", 1), ("ls /t %e | each k put $k/keep 2", 1),
+      ("ls /t %e | each k source %/f", 1),
+    ], [WriteMode.direct, .batched])
+  func excluded(test: (line: String, status: Int32), writes: WriteMode) async throws {
+    let line = test.line.replacing("%e", with: "--exclude keep")
+    let result = try await run("!echo 'del $k/keep' > %/f\nput /t/a/keep 1\n\(line)", writes: writes)
+    #expect(result.status == test.status && result.keys.hasPrefix("/t/a/keep=1"), "\(result)")
+  }
+
+  @Test("A directory's own key is no item, and a read sees excluded keys")
+  func placeholder() async throws {
+    #expect(try await run("put /t/ 1\nls /t --exclude a | each k rm -r $k").keys == "/t/=1 /t/a/plan=free")
+    #expect(try await run("put /t/a/keep 1\nls /t --exclude keep | each k get -r $k").output.contains("/t/a/keep"))
+  }
+
+  @Test(
+    "A filter reads the same text with and without each",
+    arguments: ["ls -l /t", "ls -lr /t", "member list", "lease list -l", "ls /t -w json"],
+    [Session.Mode.script, .prompt])
+  func sameText(listing: String, mode: Session.Mode) async throws {
+    let start = "put /t/k 1 --ttl 60 > /dev/null\n:set format \(mode == .script ? "yaml" : "simple")\n"
+    let filtered = "\(start)\(listing) | sed 's/[0-9]*s//'"
+    let printed = try await run(filtered, in: mode).output
+    #expect(try await run("\(filtered) | each line !echo \"$line\"", in: mode).output == printed && printed != "")
+  }
+
+  @Test("A piped ls -l has fixed columns, and a heading is no item")
+  func columns() async throws {
+    let count = "| awk '{print NF}' | each n echo $n"
+    let counts = try await run("put /t/k 1 --ttl 60 > /dev/null\nls -l /t \(count)\nls -l /t/a \(count)", in: .prompt)
+    #expect(counts.output == "7\n7\n7\n7\n", "\(counts)")
+    #expect(try await run("ls /t -w table | sort | each row echo $row").output == "| /t/a/ |\n| /t/b/ |\n")
+  }
+
+  @Test(
+    "The prompt doesn't correct the name of a selection", arguments: ["ls t | each k rm -r $k -y", "export t/ %/f"])
+  func inexactName(line: String) async throws {
+    let result = try await run(line, in: .prompt)
+    #expect(result.status != 0 && result.errors.contains("no leading slash") && result.keys == Self.plans, "\(result)")
+  }
+
+  @Test("A program's item is named by its line", arguments: [Session.Mode.script, .prompt])
+  func secretItem(mode: Session.Mode) async throws {
+    let result = try await run("!printf '\\nZq7w%s\\n' Xk29 | each row put /k $row --lease 1", in: mode)
+    #expect(result.errors.contains("stopped at line 2") && !result.errors.contains("Zq7wXk29"), "\(result)")
+  }
+
+  @Test("A script's undo reverts a loop of any length, and no more")
+  func undo() async throws {
+    let lines = "put /first 1\n!seq 2500 | each n put /n/$n 1\nput /last 1\nundo\nundo"
+    #expect(try await run(lines).keys == "/first=1 \(Self.plans)")
+    let mixed = try await run("!printf 'put $k 1\\nlease grant 60\\n' > %/f\nkeys /t/ | each k source %/f\nundo")
+    #expect(mixed.status != 0 && mixed.errors.contains("cannot be undone"), "\(mixed)")
+  }
+
+  @Test(
+    "A dry run fails without a list or a value",
+    arguments: ["keys /t/ | grep b | each k del $k", "keys /t/ | each k get $k | tr a-z A-Z | put $k"])
+  func dryRun(line: String) async throws {
+    let refused = try await run(line, writes: .dryRun())
+    #expect(refused.status == 4 && refused.errors.contains("--run-let") && !refused.errors.contains("not change"))
+    let repaired = try await run(line, writes: .dryRun(runsKeptPrograms: true))
+    #expect(repaired.status == 0 && repaired.output.contains("-paid") && repaired.keys == Self.plans, "\(repaired)")
+  }
+
+  @Test(
+    "--run-let runs checks, and nothing that may act",
+    arguments: [("grep -q paid", 1), ("grep -q paid > %/f", 0), ("sh -c false", 0), ("grep free && sh -c false", 0)])
+  func checks(pipeline: String, status: Int32) async throws {
+    #expect(try await run("get /t/a/plan | \(pipeline)", writes: .dryRun(runsKeptPrograms: true)).status == status)
+  }
+}
