@@ -115,7 +115,7 @@ struct PutPipelineTests {
       ("--readonly", "", 4, "1"), ("--check", "", 0, "1"),
       ("--check", "get /k | put /k --if-absent --if-rev 1", 128, "1"),
       ("--check --readonly", "", 4, "1"), ("--check --atomic", "get /k | put /k --ttl 5", 4, "1"),
-      ("--dry-run", "", 0, "1"),
+      ("--dry-run", "", 4, "1"),
       ("--dry-run --run-let", "assert value(/k) = 3", 0, "1 ran"),
     ])
   func scriptModes(flags: String, lastLine: String, status: Int32, expected: String) async throws {

@@ -38,7 +38,7 @@ struct WarningTests {
   ]
 
   private static let files = [
-    Mistake("does not protect", "try $d export /app/ f --exclude apps --yes"),
+    Mistake("does not protect", "try $d diff --with f --exclude apps", after: #"echo '{"/app/a": "2"}' > f"#),
     Mistake("has a $ in a value", "try $d import f.env", after: "printf 'A=1\\nB=$HOME\\n' > f.env"),
     Mistake("has a quoted value", "try $d import f.properties", after: #"echo 'a="1"' > f.properties"#),
     Mistake("unknown field", #"(keys /x 3000; echo '{"key":"/y","value":"1","note":1}') | try $d import -"#),

@@ -83,7 +83,7 @@ struct PromptLessonTests {
   func tables() async throws {
     let prompt = try await AnsweredPrompt(keys: ["/a/d/x", "/a/k"])
     let rows = try await piped("ls -l /a", at: prompt).split(separator: "\n").map { $0.split(separator: " ") }
-    #expect(rows == [["-", "-", "1", "/a/d/"], ["1", "B", "3", "-", "/a/k"]])
+    #expect(rows == [["-", "-", "-", "-", "-", "1", "/a/d/"], ["1", "3", "-", "-", "-", "-", "/a/k"]])
     #expect(try await piped("member list", at: prompt).contains(" leader"))
     #expect(try await piped("etcdctl member list", at: prompt).contains(", started, "))
   }

@@ -21,10 +21,15 @@ extension Command {
       `role list` give names. A program gives its lines, except blank ones. A line with white space or an invisible
       character at its edge is refused. After a listing, a filter reads the same text as it would without each.
 
-      The list is complete before the first command runs, and the first error stops the line. A loop leaves out the keys
-      that its listing has excluded, and is refused if an item would replace what an earlier one has copied, moved or
-      saved. `let` stores the results of all items as lines, and `undo` reverts all of them. At the prompt, you confirm
-      all changes to keys at once, unless the command has --yes.
+      The list is complete before the first command runs, and the first error stops the line. At the prompt, you confirm
+      all changes to keys at once, unless the command has --yes. `undo` reverts all items, and `let` stores a line for
+      each.
+
+      Writes, copies and exports leave out the keys that the listing has excluded, also within a listed directory. A
+      command that names such a key for a change is refused.
+
+      An item must not replace what an earlier one has moved. Outside a sourced file, the same holds for cp, >, export
+      and `| put`, except in `get /n | … | put /n`. >> joins values without a separator.
       """,
     examples: ["put /tenants/a/plan free", "ls /tenants | each t put $t/quota 100"], effects: .runsLines,
     place: .session, syntax: .loop

@@ -1,7 +1,6 @@
 import Documents
 import Essentials
 import GoText
-import Keyspace
 import ShellInput
 import ShellLanguage
 import ShellTerminal
@@ -9,14 +8,14 @@ import ShellTerminal
 extension Invocation {
   /// Runs the source of `each` to its end.
   ///
-  /// - Returns: the items, and the keys within listed directories that `--exclude` has left out.
-  package func items() async throws -> (items: [Item], excluded: [Data]) {
+  /// - Returns: the items, and the keys that `--exclude` has left out.
+  package func items() async throws -> (items: [Item], excluded: ExcludedKeys) {
     let list = ItemList(for: self)
     guard inner?.systemLine != nil else {
       let output = Console(sink: DiscardedOutput(errors: session.console), to: .redirection(isPlain: true))
       try await ItemList.$current.withValue(list) { try await runInner(on: output) }
       let listing = try list.take()
-      return (listing.items, listing.excludedWithinItems)
+      return (listing.items, ExcludedKeys(listing.excluded, beside: listing.items))
     }
     let (result, trace) = try await ItemList.$current.withValue(list) {
       try await captureInner(as: "the list for `each`", isExact: true, ifTooLarge: "select fewer items")
@@ -42,7 +41,7 @@ extension Invocation {
         list.add(Item(bytes: bytes, kind: rows.contains(line) ? .row : .text, trace: trace.part(bytes), line: number))
       }
     }
-    return (try list.take().items, listing.excludedWithinItems)
+    return (try list.take().items, ExcludedKeys(listing.excluded, beside: listing.items))
   }
 
   /// Returns a program's line without its mark and line end, or nothing if it is blank. Throws for invisible characters
@@ -84,15 +83,6 @@ extension ItemList.Contents {
         status: ExitStatus.invalidInput)
     }
     return Dictionary(items.map { ($0.bytes, $0.kind) }) { $1 }
-  }
-
-  /// `rm -r` takes a listed key for a directory too.
-  fileprivate var excludedWithinItems: [Data] {
-    if excluded.isEmpty { return [] }
-    let directories = KeySet(keys: items.map { DirectoryPath.prefix(of: Data($0.bytes)) })
-    return excluded.map(\.data).filter { key in
-      key.indices.contains { key[$0] == DirectoryPath.separator && directories.contains(key[...$0]) }
-    }
   }
 }
 

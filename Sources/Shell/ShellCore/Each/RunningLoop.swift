@@ -8,8 +8,8 @@ import Synchronization
 package final class RunningLoop: Sendable {
   @TaskLocal package static var current: RunningLoop?
 
-  /// The keys that the loop must not change, because its listing or that of an outer loop has excluded them.
-  package let excluded: SparedKeys
+  /// Includes those of outer loops.
+  package let excluded: ExcludedKeys
   /// True if the loop's command is `source`.
   let runsFile: Bool
   private let outer = current
@@ -17,15 +17,15 @@ package final class RunningLoop: Sendable {
   /// The item that has copied or moved a value to each key.
   private let writers = Mutex<KeyMap<[UInt8]>>([:])
 
-  package init(_ loop: Loop, excluded: [Data]) {
-    self.excluded = SparedKeys(excluded + (outer?.excluded.keys ?? []))
+  package init(_ loop: Loop, excluded: ExcludedKeys) {
+    self.excluded = excluded.adding(outer?.excluded)
     runsFile = loop.sample.layers.contains { $0.effects.contains([.runsLines, .readsFiles]) }
   }
 
   /// The client for a command that may write. Commands with `--exclude` leave the keys out by themselves.
   func guarding(_ etcd: any Etcd) -> any Etcd {
-    if excluded.keys.isEmpty { return etcd }
-    return SparingEtcd(etcd, sparing: excluded) { key in
+    if excluded.withinItems.keys.isEmpty { return etcd }
+    return SparingEtcd(etcd, sparing: excluded.withinItems) { key in
       EtcdError(.failedPrecondition, "the command would change \(Quoting.quoted(key)), which the listing has excluded")
         .explained(
           cause: "a loop changes only the keys that its listing covers",
@@ -42,5 +42,32 @@ package final class RunningLoop: Sendable {
     let item = item.withLock { $0 }
     let earlier = writers.withLock { $0.updateValue(item, forKey: HashedKey(key)) }
     return (outer?.claim(key, isMove: isMove) ?? true) && (earlier == nil || earlier == item)
+  }
+}
+
+/// The keys that a loop's listing has left out because of `--exclude`.
+package struct ExcludedKeys: Sendable {
+  /// A selection that is built from an item spares all of them.
+  private(set) var all: SparedKeys
+  /// Those in a listed directory, which no command of the loop may change. The others may be a source or a destination.
+  package private(set) var withinItems: SparedKeys
+
+  init(_ keys: KeySet, beside listed: [Item]) {
+    all = SparedKeys(keys.map(\.data))
+    // `rm -r` takes a listed key for a directory too.
+    let directories = keys.isEmpty ? [] : KeySet(keys: listed.map { DirectoryPath.prefix(of: Data($0.bytes)) })
+    withinItems = SparedKeys(
+      all.keys.filter { key in
+        key.indices.contains { key[$0] == DirectoryPath.separator && directories.contains(key[...$0]) }
+      })
+  }
+
+  fileprivate func adding(_ other: ExcludedKeys?) -> ExcludedKeys {
+    guard let other else { return self }
+    var sum = self
+    (sum.all, sum.withinItems) = (
+      SparedKeys(all.keys + other.all.keys), SparedKeys(withinItems.keys + other.withinItems.keys)
+    )
+    return sum
   }
 }

@@ -101,7 +101,8 @@ extension Invocation {
   }
 
   /// Leaves out the keys as if `--exclude` had named them, if the command selects many keys for a write.
-  fileprivate mutating func spare(_ keys: SparedKeys) {
+  fileprivate mutating func spare(_ excluded: ExcludedKeys) {
+    let keys = words.first?.itemParts.isEmpty == false ? excluded.all : excluded.withinItems
     guard command.effects.contains(.writesKeys) || selectsForWrite, let first = command.parameters.first,
       selectsMany || flags[Scope.directory] || first.isPrefix, first.isKey || first.kind == .directory,
       command.flags.contains(where: { $0.name == Scope.exclusions.flag.name }),

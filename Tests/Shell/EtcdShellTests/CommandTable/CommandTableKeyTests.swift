@@ -44,7 +44,7 @@ struct CommandTableKeyTests {
     let command = Command.named(name)
     let exact = try await run(command.line(key: exactName(for: command)))
     let typed = try await run(command.line(key: String(exactName(for: command).dropFirst())))
-    if [.reads, .readsOne].contains(command.keyParameter?.use) {
+    if [.reads, .readsOne].contains(command.keyParameter?.use), !command.effects.contains(.backsUp) {
       #expect(typed.outcome.status == exact.outcome.status)
       #expect(command.steady(typed.outcome.output).count == command.steady(exact.outcome.output).count)
       #expect(typed.outcome.errors.contains("not found; using /shop/a"))

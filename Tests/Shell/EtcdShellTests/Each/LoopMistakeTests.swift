@@ -141,6 +141,9 @@ struct LoopMistakeTests {
   @Test("A directory's own key is no item, and a read sees excluded keys")
   func placeholder() async throws {
     #expect(try await run("put /t/ 1\nls /t --exclude a | each k rm -r $k").keys == "/t/=1 /t/a/plan=free")
+    let beside = try await run("put /t/ab 1\nls /t --exclude ab | cut -d/ -f3 | each k del --prefix /t/$k")
+    #expect(beside.keys == "/t/ab=1")
+    #expect(try await run("ls /t --exclude a | each t cp -r /t/a $t/copy").keys.contains("/t/b/copy/plan=free"))
     #expect(try await run("put /t/a/keep 1\nls /t --exclude keep | each k get -r $k").output.contains("/t/a/keep"))
   }
 
@@ -149,10 +152,16 @@ struct LoopMistakeTests {
     arguments: ["ls -l /t", "ls -lr /t", "member list", "lease list -l", "ls /t -w json"],
     [Session.Mode.script, .prompt])
   func sameText(listing: String, mode: Session.Mode) async throws {
-    let start = "put /t/k 1 --ttl 60 > /dev/null\n:set format \(mode == .script ? "yaml" : "simple")\n"
-    let filtered = "\(start)\(listing) | sed 's/[0-9]*s//'"
-    let printed = try await run(filtered, in: mode).output
-    #expect(try await run("\(filtered) | each line !echo \"$line\"", in: mode).output == printed && printed != "")
+    let filtered = "\(listing) | sed 's/[0-9]*s//' | tee"
+    let result = try await run(
+      """
+      put /t/k 1 --ttl 60
+      :set format \(mode == .script ? "yaml" : "simple")
+      \(filtered) %/alone | sed d
+      \(filtered) %/looped | each line echo $line
+      !test -s %/alone && cmp %/alone %/looped
+      """, in: mode)
+    #expect(result.status == 0, "\(result)")
   }
 
   @Test("A piped ls -l has fixed columns, and a heading is no item")
