@@ -23,10 +23,9 @@ package struct SystemCommand: Sendable {
     "grep", "egrep", "fgrep", "zgrep", "xzgrep", "pgrep", "rg", "ag", "ack", "pidof", "diff", "cmp", "test", "[", "[[",
     "expr", "which",
   ]
-  /// With the predicates, the common programs that only compute their output or their status.
-  private static let filters: Set = [
-    "awk", "base64", "basename", "cat", "cut", "date", "dirname", "echo", "exit", "false", "gojq", "head", "jaq", "jq",
-    "printf", "sed", "sort", "tail", "tr", "true", "uniq", "wc", "yq",
+  /// The programs that usually lead to a predicate's answer. Unlike sed, awk and sort, they can't write a file.
+  private static let harmlessPrograms: Set = [
+    "base64", "cat", "cut", "echo", "exit", "false", "gojq", "head", "jq", "tail", "tr", "true", "wc",
   ]
   /// The launchers that pass on their program's status. `sudo` and `doas` also have status 1 if they fail themselves.
   private static let transparentLaunchers: Set = ["env", "command", "nice", "timeout"]
@@ -43,7 +42,7 @@ package struct SystemCommand: Sendable {
 
   package var isPredicate: Bool { Self.predicates.contains(decidingName) }
 
-  package var isFilter: Bool { isPredicate || Self.filters.contains(decidingName) }
+  package var onlyChecks: Bool { isPredicate || Self.harmlessPrograms.contains(decidingName) }
 
   /// The call, and those that it leads to: `sudo -u me xargs rm`, `xargs rm` and `rm`.
   package var nestedCalls: [ArraySlice<SystemToken>] {

@@ -41,6 +41,16 @@ package struct SystemLine: Sendable {
   /// True if `>` or `>>` names anything but a device.
   package var writesFile: Bool { outline.commands.flatMap { $0.targets() }.contains { !$0.text.hasPrefix("/dev/") } }
 
+  /// The words after `>`.
+  package var replacedTargets: [SystemToken] { outline.commands.flatMap { $0.targets(onlyReplaced: true) } }
+
+  /// The names of the plain `$NAME`s. One that also has a form such as `${NAME-}` is optional, and left out.
+  package var requiredNames: [String] {
+    let uses = outline.tokens.flatMap(\.variables)
+    let optional = uses.filter { $0.range.count <= $0.name.utf8.count }.map(\.name)
+    return uses.map(\.name).filter { !optional.contains($0) }
+  }
+
   /// The first command of a line such as `cd build` or `X=1`, which changes nothing but its own shell; otherwise nil.
   package var futileCommand: SystemCommand? {
     let acting = commands.filter { !["exit", "true", "false", ":"].contains($0.name) }
@@ -65,6 +75,14 @@ package struct SystemLine: Sendable {
           && command.words.contains(where: names)
       }
   }
+
+  /// The names of the variables in a word, including those in its substitutions.
+  package func variableNames(in word: SystemToken) -> [String] {
+    outline.tokens.filter { word.range.contains($0.range.lowerBound) }.flatMap(\.variables).map(\.name)
+  }
+
+  /// A word as it was typed.
+  package func source(of word: SystemToken) -> String { String(decoding: Array(text.utf8)[word.range], as: UTF8.self) }
 
   package var isWait: Bool { outline.tokens.map(\.bareWord) == ["wait"] }
 

@@ -18,26 +18,16 @@ package struct SparedKeys: Sendable {
     }
     return candidates.first.flatMap { range.contains($0) ? $0 : nil }
   }
-
-  fileprivate func first(changedBy operation: RequestOp) -> Data? {
-    switch operation.request {
-    case .requestPut(let put): first(in: KeyRange(key: put.key))
-    case .requestDeleteRange(let deletion): first(in: deletion.range)
-    case .requestTxn(let txn): (txn.success + txn.failure).lazy.compactMap(first(changedBy:)).first
-    case .requestRange, nil: nil
-    }
-  }
 }
 
 /// Refuses the requests that could change a spared key.
 package struct SparingEtcd: EtcdWrapper {
   package let base: any Etcd
-  private let spared: SparedKeys
-  private let refusal: @Sendable (_ key: Data) -> EtcdError
+  private let refusal: @Sendable (KeyRange) -> EtcdError?
 
-  package init(_ base: any Etcd, sparing spared: SparedKeys, refusal: @escaping @Sendable (_ key: Data) -> EtcdError) {
+  /// - Parameter refusal: gets each key or range that a request may change.
+  package init(_ base: any Etcd, refusal: @escaping @Sendable (KeyRange) -> EtcdError?) {
     self.base = base
-    self.spared = spared
     self.refusal = refusal
   }
 
@@ -51,7 +41,16 @@ package struct SparingEtcd: EtcdWrapper {
     case let txn as TxnRequest: operation.requestTxn = txn
     default: break
     }
-    if let key = spared.first(changedBy: operation) { throw refusal(key) }
+    try check(operation)
     return try await base.call(rpc, request, at: endpoint)
+  }
+
+  private func check(_ operation: RequestOp) throws(EtcdError) {
+    switch operation.request {
+    case .requestPut(let put): if let error = refusal(KeyRange(key: put.key)) { throw error }
+    case .requestDeleteRange(let deletion): if let error = refusal(deletion.range) { throw error }
+    case .requestTxn(let txn): for operation in txn.success + txn.failure { try check(operation) }
+    case .requestRange, nil: break
+    }
   }
 }

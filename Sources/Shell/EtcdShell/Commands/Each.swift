@@ -25,8 +25,8 @@ extension Command {
       all changes to keys at once, unless the command has --yes. `undo` reverts all items, and `let` stores a line for
       each.
 
-      Writes, copies and exports leave out the keys that the listing has excluded, also within a listed directory. A
-      command that names such a key for a change is refused.
+      Writes, copies and exports of an item leave out the keys that the listing has excluded. A command that would
+      change such a key in a listed directory is refused. For a listed key, -r has no effect on a write.
 
       An item must not replace what an earlier one has moved. Outside a sourced file, the same holds for cp, >, export
       and `| put`, except in `get /n | … | put /n`. >> joins values without a separator.
@@ -71,8 +71,8 @@ private struct LoopRun {
 
   private func confirmWithoutPreview(_ items: [Item]) async throws {
     let name = loop.sample.command.name
-    var facts = items.prefix(ChangeSet.Sample.size).map { $0.shown(in: session) }
-    if items.count > facts.count { facts.append("… and \(items.count - facts.count) more") }
+    var facts = items.prefix(ChangeSet.Sample.size).filter { $0.isShown(in: session) }.map { $0.shown(in: session) }
+    if !facts.isEmpty, items.count > facts.count { facts.append("… and \(items.count - facts.count) more") }
     let question = "etch cannot preview these changes; run `\(name)` for \(Self.count(items.count))?"
     try await invocation.confirm(Question(question, facts: facts))
   }

@@ -90,7 +90,7 @@ private struct Transfer {
         let names = page.map { new + $0.key.dropFirst(old.count) }
         let targets = try await lookup.targets(among: names, at: revision, by: invocation)
         for (kv, name) in zip(page, names) {
-          if loop?.claim(name, isMove: isMove) == false { try await refuseReplacing(name) }
+          if let loop, !loop.claim(.key(Array(name)), isMove: isMove) { try await refuseReplacing(name, in: loop) }
           trace.add(kv.value, at: name)
           let source = KeyChange(key: kv.key, old: kv)  // The source's deletion. A copy uses only its condition.
           let target = KeyChange(
@@ -139,11 +139,11 @@ private struct Transfer {
   }
 
   /// Throws unless the key that an earlier item of a loop has written is gone again.
-  private func refuseReplacing(_ name: Data) async throws {
+  private func refuseReplacing(_ name: Data, in loop: RunningLoop) async throws {
     if !invocation[DryRun.flag], (try? await invocation.etcd.pairs(of: [name]).isEmpty) == true { return }
     throw ShellError.badArguments(
       "\(invocation.command.name) would replace \(invocation.quoted(name)), which an earlier item has written",
-      remedy: ShellError.remedyForSharedKey, at: destinationWord)
+      remedy: loop.remedyForSharedKey, at: destinationWord)
   }
 
   private func reportOverwritten(_ keys: ChangeSet.Sample) {

@@ -40,7 +40,12 @@ struct FolderExport {
     // Check every path first, because the destination may contain a data directory, which must not be changed.
     let protectedFiles = invocation.session.node.protectedFiles
     for name in keys.map({ String(decoding: $0.key, as: UTF8.self) }) + files.others {
-      try protectedFiles.checkWrite(to: "\(folder.path)/\(name)")
+      let path = "\(folder.path)/\(name)"
+      try protectedFiles.checkWrite(to: path)
+      guard RunningLoop.current?.claim(.file(path)) == false else { continue }
+      throw ShellError.badArguments(
+        "export would replace or delete \(Quoting.quoted(path.utf8)), which an earlier item has written",
+        remedy: "strip less of the names, so that each item has its own subdirectory", at: destination)
     }
     if !files.others.isEmpty {
       try await invocation.confirm("delete the files \(files.sample.listed) in \(destination.shown)?")

@@ -39,6 +39,14 @@ extension Binder {
           `role list`; for lines of text, use a program, as in `!cat FILE | each …` or `get KEY | jq -r '.[]' | each …`
           """, at: simple.words[0])
     }
+    if source.command.listsItems?(source.flags) == true, let variables = expander?.variables,
+      let name = source.systemLine?.emptyName(in: variables)
+    {
+      throw .badArguments(
+        "the variable \(name) is empty, so the filter could select other items than intended",
+        remedy: "check what sets the variable; if it may be empty, write ${\(name)-}",
+        at: simple.redirections.words.last)
+    }
     guard case .wrapper(_, let call) = consumer.call, let command = each.definition, let name = each.arguments.first,
       name.isBare, Word.isVariableName(name.bytes)
     else { throw .loopUsage(at: keyword) }
@@ -78,18 +86,22 @@ extension Binder {
       }
       throw error
     }
-    for layer in sample.layers { try layer.checkIsRepeatable(at: body.words[0]) }
+    for layer in sample.layers { try layer.checkIsRepeatable(for: name, at: body.words[0]) }
     return sample
   }
 }
 
 extension CommandTable.Parsed {
-  fileprivate func checkIsRepeatable(at word: Word) throws(ShellError) {
-    let replacedFiles = systemLine?.outline.commands.flatMap { $0.targets(onlyReplaced: true) } ?? []
-    if replacedFiles.contains(where: { !$0.text.hasPrefix("/dev/") && $0.variables.isEmpty && !$0.isComputed }) {
-      throw .badArguments(
-        "the file after > would be replaced for each item", remedy: ShellError.remedyForSharedFile,
-        at: redirection?.output?.sign ?? word)
+  fileprivate func checkIsRepeatable(for name: String, at word: Word) throws(ShellError) {
+    if let line = systemLine {
+      for file in line.replacedTargets where !file.text.hasPrefix("/dev/") {
+        // `checkDestinations` compares the names that come from the item. It can't know what the line itself sets.
+        let names = line.variableNames(in: file)
+        if names.contains(name), !names.contains(where: line.sets), !line.source(of: file).hasPrefix(">(") { continue }
+        throw .badArguments(
+          "the file after > could be replaced for each item, because its name is not made from $\(name) directly",
+          remedy: ShellError.remedy(forSharedFile: #"$(basename "$\#(name)")"#), at: redirection?.output?.sign ?? word)
+      }
     }
     if effects.contains(.readsInput), redirection?.input == nil {
       throw .badArguments(

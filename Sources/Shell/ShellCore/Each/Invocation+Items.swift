@@ -1,6 +1,7 @@
 import Documents
 import Essentials
 import GoText
+import ShellFlags
 import ShellInput
 import ShellLanguage
 import ShellTerminal
@@ -17,6 +18,7 @@ extension Invocation {
       let listing = try list.take()
       return (listing.items, ExcludedKeys(listing.excluded, beside: listing.items))
     }
+    try checkFormatForFilter(isListing: list.isListing)
     let (result, trace) = try await ItemList.$current.withValue(list) {
       try await captureInner(as: "the list for `each`", isExact: true, ifTooLarge: "select fewer items")
         ?? { throw unknownInDryRun("the items of `each`") }()
@@ -42,6 +44,19 @@ extension Invocation {
       }
     }
     return (try list.take().items, ExcludedKeys(listing.excluded, beside: listing.items))
+  }
+
+  /// Throws if the session's `-w` decides the items of a loop that acts. That flag is often meant only for the results,
+  /// and a filter for plain text would then select nothing, or garbage.
+  private func checkFormatForFilter(isListing: Bool) throws(ShellError) {
+    guard let inner, inner.command.needsNode, session.format != .simple, !inner.flags.isGiven(GlobalFlags.format),
+      divertedOutput?.isPlain != true, !(isListing && inner.systemLine?.readsJSON == true),
+      let effects = loop?.sample.allEffects, effects.writes || !effects.isDisjoint(with: [.runsLines, .writesFiles])
+    else { return }
+    throw .badArguments(
+      "the filter before `each` would read the session's format, \(session.format.rawValue)",
+      remedy: "say which text it expects: add `-w simple` or `-w \(session.format.rawValue)` before the first |",
+      at: inner.redirection?.output?.sign)
   }
 
   /// Returns a program's line without its mark and line end, or nothing if it is blank. Throws for invisible characters

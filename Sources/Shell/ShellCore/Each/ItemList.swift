@@ -18,10 +18,11 @@ package struct Item: Sendable {
   /// The item's line in the output of a program; nil for a name from a listing.
   var line: Int?
 
-  /// The item for a message. A program's line may contain a password, so it is named by its number.
+  /// False for a program's line, which may contain a password.
+  package func isShown(in session: Session) -> Bool { line == nil || session.settings.showsSecrets }
+
   package func shown(in session: Session) -> String {
-    guard let line, !session.settings.showsSecrets else { return Quoting.shown(bytes) }
-    return "line \(line) of the list"
+    isShown(in: session) ? Quoting.shown(bytes) : "line \(line ?? 0) of the list"
   }
 }
 

@@ -6,36 +6,48 @@ import ShellTerminal
 import SystemShell
 
 /// A key or file that a command replaces.
-private enum Destination: Hashable {
+package enum Destination: Hashable, Sendable {
   case key([UInt8])
   case file(String)
 }
 
 extension Loop {
-  /// Throws if two items would store their results under one name. `cp` and `mv` check the keys that they put into a
-  /// directory as they find them.
+  /// Throws if two items would store their results under one name. Commands that write many keys or files check them as
+  /// they find them, with `RunningLoop.claim`.
   package func checkDestinations(of items: [Item], in session: Session) async throws {
     guard items.count > 1, sample.layers.contains(where: \.mayReplaceResult) else { return }
-    var writers: [Destination: Item] = [:]
+    var writers: [Destination: (item: Item, reads: Bool)] = [:]
     for item in items {
       try Task.checkCancellation()
       session.changeVariables { $0.bind(name, to: item) }
       for layer in (try? session.line(of: self).validCommand().layers) ?? [] {
+        // In `get /n | … | put /n`, each item builds on the result of the one before.
+        let source = layer.storesPipeline ? layer.inner?.words(from: session.viewpoint, withTimes: false).first : nil
         for destination in await layer.destinations(in: session) {
-          guard let earlier = writers.updateValue(item, forKey: destination), earlier.bytes != item.bytes else {
-            continue
-          }
+          let reads = source.map { .key($0.bytes) } == destination
+          guard let earlier = writers.updateValue((item, reads), forKey: destination), earlier.item.bytes != item.bytes,
+            !(reads && earlier.reads)
+          else { continue }
           let (shown, remedy) =
             switch destination {
-            case .key(let key): (Quoting.quoted(key), ShellError.remedyForSharedKey)
-            case .file(let path): ("the file \(Quoting.quoted(path.utf8))", ShellError.remedyForSharedFile)
+            case .key(let key): (Quoting.quoted(key), remedyForSharedKey(of: item))
+            case .file(let path):
+              (
+                "the file \(Quoting.quoted(path.utf8))",
+                ShellError.remedy(forSharedFile: #"$(echo "$\#(name)" | tr / _)"#)
+              )
             }
           throw ShellError.badArguments(
-            "\(shown) would be written for \(earlier.shown(in: session)), and replaced for \(item.shown(in: session))",
+            "\(shown) would be written for \(earlier.item.shown(in: session)), and replaced for \(item.shown(in: session))",
             cause: "`each` runs the rest of the line once for each item; it has not run any command", remedy: remedy)
         }
       }
     }
+  }
+
+  func remedyForSharedKey(of item: Item) -> String {
+    let example = item.bytes.first == DirectoryPath.separator ? "/archive$\(name)" : "/archive/$\(name)"
+    return "put the item into the key's name, as in \(example); to combine values, use one pipeline without `each`"
   }
 }
 
@@ -47,9 +59,10 @@ extension CommandTable.Parsed {
   }
 
   fileprivate func destinations(in session: Session) async -> [Destination] {
-    var files = effects.contains([.backsUp, .writesFiles]) ? files.map(\.text) : []
+    let isFolder = flags.typed.contains { $0.name == "format" && $0.text == Array("folder".utf8) }
+    var files = effects.contains([.backsUp, .writesFiles]) && !isFolder ? files.map(\.text) : []
     if let line = systemLine {
-      for target in line.outline.commands.flatMap({ $0.targets(onlyReplaced: true) }) {
+      for target in line.replacedTargets {
         if let path = await session.path(of: target, in: line) { files.append(path) }
       }
     }
@@ -59,41 +72,33 @@ extension CommandTable.Parsed {
 
   private func replacedKey(in session: Session) -> [UInt8]? {
     let keys = words(from: session.viewpoint, withTimes: false).map(\.bytes)
-    if storesPipeline {  // `get /n | … | put /n` builds on the earlier result.
-      return inner?.words(from: session.viewpoint, withTimes: false).first?.bytes == keys[0] ? nil : keys[0]
+    if storesPipeline { return keys[0] }
+    guard copies, !flags[Scope.prefix], !flags[Scope.directory] else { return nil }
+    let directory = DirectoryPath.prefix(of: .init(keys[1]))
+    guard keys[1].last == DirectoryPath.separator || session.declaredDirectories.contains(directory) else {
+      return keys[1]
     }
-    guard copies, !flags[Scope.prefix], !flags[Scope.directory], keys[1].last != DirectoryPath.separator else {
-      return nil
-    }
-    return session.declaredDirectories.contains(DirectoryPath.prefix(of: .init(keys[1]))) ? nil : keys[1]
+    return keys[0].split(separator: DirectoryPath.separator).last.map { Array(directory) + $0 }
   }
 }
 
 extension Session {
-  /// The name of the file after a `>`. Nil if it can't be known without the effects of running the line.
+  /// The name of the file after a `>`; nil if it is unknown, as in a dry run that runs no programs.
   fileprivate func path(of target: SystemToken, in line: SystemLine) async -> String? {
-    if target.variables.allSatisfy({ variables.values[$0.name] != nil && !line.sets($0.name) }),
-      let path = target.path(with: variables)
-    {
-      return path
-    }
+    if let path = target.path(with: variables) { return path }
+    if settings.writes.isDryRun { return nil }
     // Ask the system shell for a name such as "$(basename "$k").txt".
-    let question = SystemLine("printf %s " + String(decoding: Array(line.text.utf8)[target.range], as: UTF8.self))
-    let names = question.outline.tokens.flatMap(\.variables).map(\.name)
-    guard question.outline.commands.allSatisfy(\.isFilter), !question.writesFile, !names.contains(where: line.sets),
-      !settings.writes.isDryRun || settings.writes.runsKeptPrograms
-    else { return nil }
     let answer = KeptResult(errors: console, isExact: true)
     let output = Console(sink: answer, to: .redirection())
-    guard (try? await run(question, printingOn: output)) == ExitStatus.success else { return nil }
+    let status = try? await run(SystemLine("printf %s " + line.source(of: target)), printingOn: output)
     output.flush()
-    return String(decoding: answer.output, as: UTF8.self)
+    return status == ExitStatus.success ? String(decoding: answer.output, as: UTF8.self) : nil
   }
 }
 
 extension ShellError {
-  package static let remedyForSharedKey =
-    "put the item into the key's name, as in /archive$NAME; to combine values, use one pipeline without `each`"
-  static let remedyForSharedFile =
-    #"give each item its own file, as in > "$(basename "$NAME").txt"; for one file with all keys, use `export`"#
+  /// - Parameter name: a substitution that makes a file's name from the item.
+  static func remedy(forSharedFile name: String) -> String {
+    "give each item its own file, as in > \"\(name).txt\"; or save all keys with one `export`, without `each`"
+  }
 }

@@ -36,6 +36,12 @@ struct ArgumentResolver: Sendable {
       invocation.exclusions = Exclusions(
         typed.flags.all(Scope.exclusions), optional: typed.flags.all(Scope.optionalExclusions), from: typed.viewpoint)
     }
+    // A listed key stands for itself, and not for a directory of the same name, which the listing may not cover.
+    if typed.flags[Scope.directory], typed.command.effects.contains(.writesKeys), let word = typed.words.first,
+      word.isOneVariable, word.endsInItem(of: .key)
+    {
+      try invocation.flags.replace(Scope.directory.flag, with: Array("false".utf8), word: word)
+    }
     if typed.mayHavePatterns { invocation = try await invocation.resolvingTypedKeys(isNested: isNested) }
     invocation = resolvingDirectories(in: invocation)
     if let loop = RunningLoop.current, !isNested { invocation.spare(loop.excluded) }
@@ -109,6 +115,9 @@ extension Invocation {
       keys.first(in: KeyRange(prefix: prefix(at: 0))) != nil
     else { return }
     spared = keys
+    let example = quoted(excluded.withinItems.keys.first ?? keys.keys[0])
+    session.note(
+      Warning("the loop leaves out the keys that its listing has excluded, such as \(example)", repetition: .once))
   }
 
   fileprivate func revisionFromFlag(at word: Word) async throws -> Int64 {

@@ -58,8 +58,8 @@ package final class Redirection: Sendable {
     guard let target = self.output else { return try await invoke(output) }
     let line = target.line
     let name = isPipe ? "the external program" : "the output file"
-    // Only filters count as a check. Any other program, as in `get KEY | kubectl apply -f -`, may be the job itself.
-    let isNeeded = output?.result != nil || (isPipe && line.outline.commands.allSatisfy(\.isFilter))
+    // Any program but a known check, as in `get KEY | kubectl apply -f -`, may be the job itself.
+    let isNeeded = output?.result != nil || (isPipe && line.outline.commands.allSatisfy(\.onlyChecks))
     if try HeldWrites(session: session).skips(line, named: name, isCaptured: isNeeded) {
       // The dry run skips the redirection, but still runs the command, because its failure would stop the script.
       try await invoke(Console(sink: DiscardedOutput(errors: session.console), to: .redirection()))

@@ -49,12 +49,11 @@ extension SystemLine {
   func unsetNames(_ variables: Variables) -> [String] {
     // These builtins may set any variable.
     if outline.commands.contains(where: { [".", "eval", "source"].contains($0.name) }) { return [] }
-    let uses = outline.tokens.flatMap(\.variables)
-    // A line with `${NAME-}` or a similar form has allowed for an unset variable.
-    let optional = uses.filter { $0.range.count <= $0.name.utf8.count }.map(\.name)
-    return uses.map(\.name).filter { name in
-      variables.valueForPrograms(name) == nil && !optional.contains(name) && !Self.isSetByShell(name) && !sets(name)
-    }
+    return requiredNames.filter { variables.valueForPrograms($0) == nil && !Self.isSetByShell($0) && !sets($0) }
+  }
+
+  func emptyName(in variables: Variables) -> String? {
+    requiredNames.first { variables.valueForPrograms($0)?.isEmpty == true && !sets($0) }
   }
 
   private static func isSetByShell(_ name: String) -> Bool {

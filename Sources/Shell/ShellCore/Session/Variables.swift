@@ -48,7 +48,9 @@ package struct Variables: Sendable {
     }
     set(name, to: value, trace: trace)
     // In `let quota = echo $tenant/quota`, the result is a full name too.
-    items[name] = source?.bytes == value && source?.hasListedName(at: 0) == true ? .key : nil
+    let isFullName = source?.bytes == value && source?.hasListedName(at: 0) == true
+    let isItem = source?.itemParts.first?.range == value.indices
+    items[name] = isFullName ? (isItem ? source?.itemParts.first?.kind : .derivedName) : nil
     parameters.remove(name)
     values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
   }

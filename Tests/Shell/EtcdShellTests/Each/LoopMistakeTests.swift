@@ -44,7 +44,7 @@ struct LoopMistakeTests {
       "keys /t/ | each k mv $k /one", "replaced for /t/b/plan", "keys /t/ | each k mv $k /archive$k",
       "/archive/t/a/plan=free /archive/t/b/plan=paid"
     ),
-    ("keys /t/ | each k cp $k /one", "/archive$NAME", "keys /t/a | each k cp $k /one", "/one=free \(plans)"),
+    ("keys /t/ | each k cp $k /one", "/archive$k", "keys /t/a | each k cp $k /one", "/one=free \(plans)"),
     (
       "keys /t/ | each k get $k | cat | put /all", "one pipeline",
       "get --prefix /t/ --print-value-only | tr -d '\\n' | put /all", "/all=freepaid \(plans)"
@@ -58,6 +58,31 @@ struct LoopMistakeTests {
     (
       #"keys /t/ | each k !echo "$k" > "%/f$empty""#, "replaced for", #"keys /t/ | each k !echo "$k" > /dev/null"#,
       plans
+    ),
+    (#"keys /t/ | each k get $k > "%/$(hostname)""#, "not made from $k", "export /t/ %/f", plans),
+    (#"keys /t/ | each k !f=${k##*/}; echo > "%/$f""#, "not made from $k", "export /t/ %/f", plans),
+    (
+      #"keys /t/ | each k get $k > "%/$(echo "$k" | sed 's,.*/,,')""#, #"$(echo "$k" | tr / _)"#,
+      #"keys /t/ | each k get $k > "%/$(echo "$k" | tr / _).txt""#, plans
+    ),
+    ("keys /t/ | each k mv $k /x/", "replaced for", "keys /t/a | each k mv $k /x/", "/t/b/plan=paid /x/plan=free"),
+    (
+      "keys /t/ | each k get $k | cat | put /t/a/plan", "replaced for", "keys /t/ | each k get $k | cat | put $k", plans
+    ),
+    (
+      "keys /t/ | each k get $k | cat | put /t/b/plan", "replaced for", "keys /t/ | each k get $k | cat | put $k", plans
+    ),
+    (
+      #"keys /t/ | grep "^/t/$empty" | each k del $k"#, "${empty-}",
+      #"keys /t/ | grep "^/t/${empty-}" | each k del $k"#, ""
+    ),
+    (
+      ":set format json\nkeys /t/ | grep -v /a/ | each k del $k", "-w simple",
+      ":set format json\nkeys /t/ -w simple | grep -v /a/ | each k del $k", "/t/a/plan=free"
+    ),
+    (
+      "ls /t | each t export $t %/d --format folder --strip $t", "strip less",
+      "ls /t | each t export $t %/d --format folder --strip /t/", plans
     ),
     ("ls /t | each t export $t %/f", "replaced for /t/b/", "ls /t | each t export $t", plans),
     ("keys /t/ | each k get $k | grep paid", "grep TEXT DIR", "keys /t/ | each k get $k | grep paid || true", plans),
@@ -92,6 +117,9 @@ struct LoopMistakeTests {
       ("ls /t | each t put /progress $t", "/progress=/t/b/ \(plans)"),
       ("put /n 1\nls /t | each t get /n | sed s/^/1/ | put /n", "/n=111 \(plans)"),
       ("!printf 'x\\nx\\n' | each h cp /t/a/plan /$h", "\(plans) /x=free"),
+      ("put /t/a 1\ngrep -l 1 /t | each k rm -r $k", plans),
+      ("put /t/a 1\nls /t | grep a | each k mv -r $k /x$k", "/t/b/plan=paid /x/t/a/plan=free /x/t/a=1"),
+      ("!printf 'let d = echo ${t}a\\nrm -r $d\\n' > %/f\nls / | each t source %/f", "/t/b/plan=paid"),
       ("ls /t/a$empty | each k del $k", "/t/b/plan=paid"),
       ("keys /t/ | each k get $k >> %/f\nput /all < %/f", "/all=freepaid \(plans)"),
       (
@@ -130,7 +158,8 @@ struct LoopMistakeTests {
     arguments: [
       ("ls /t %e | each k rm -r $k", 0), ("ls /t %e | cut -d/ -f3 | each k del -r /t/$k", 0),
       ("ls /t %e | each k txn del -r $k", 1), ("ls /t %e | each k put $k/keep 2", 1),
-      ("ls /t %e | each k source %/f", 1),
+      ("ls /t %e | each k source %/f", 1), ("keys /t/ %e | cut -d/ -f3 | each k rm -r /t/$k", 0),
+      ("keys /t/ %e | cut -d/ -f3 | each k txn del -r /t/$k", 1),
     ], [WriteMode.direct, .batched])
   func excluded(test: (line: String, status: Int32), writes: WriteMode) async throws {
     let line = test.line.replacing("%e", with: "--exclude keep")
@@ -205,7 +234,10 @@ struct LoopMistakeTests {
 
   @Test(
     "--run-let runs checks, and nothing that may act",
-    arguments: [("grep -q paid", 1), ("grep -q paid > %/f", 0), ("sh -c false", 0), ("grep free && sh -c false", 0)])
+    arguments: [
+      ("grep -q paid", 1), ("grep -q paid > %/f", 0), ("sh -c false", 0), ("sort -o %/absent/f", 0),
+      ("grep free && sh -c false", 0),
+    ])
   func checks(pipeline: String, status: Int32) async throws {
     #expect(try await run("get /t/a/plan | \(pipeline)", writes: .dryRun(runsKeptPrograms: true)).status == status)
   }
