@@ -4,12 +4,10 @@ package enum ItemKind: Sendable {
   case text
   /// The full name of a key or directory from a listing. The current directory doesn't apply to it.
   case key, directory
-  /// A name that `let` has built on a listed one. It may be a key or a directory.
-  case derivedName
   /// A line of a listing that has passed through a filter unchanged, and that is more than a name.
   case row
 
-  package var isFullName: Bool { self != .text && self != .row }
+  package var isFullName: Bool { self == .key || self == .directory }
 }
 
 extension Word {

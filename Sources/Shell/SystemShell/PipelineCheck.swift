@@ -120,7 +120,8 @@ package struct PipelineCheck: Sendable {
       var allowed = isJob ? ["\(128 + SIGTERM)"] : []  // Scripts stop their own servers with `!kill`.
       if !isLast, isPrinter[index + 1] { allowed.append("\(128 + SIGPIPE)") }
       if !isLast, !deciding.isEmpty, deciding.allSatisfy(\.isPredicate) {
-        allowed.append(ask(deciding, writingTo: quoted[index]))
+        let mayNotStart = own.contains { !$0.redirections.isEmpty || $0.words.contains { $0.text.contains("${") } }
+        allowed.append(mayNotStart ? ask(deciding, writingTo: quoted[index]) : "1")
         if !pipeline.isHandled { predicateFiles.append((paths[index] + ".false", name)) }
       }
       // `2>/dev/null` says that the user expects a failure. The incomplete output must still not be stored,
@@ -145,9 +146,10 @@ package struct PipelineCheck: Sendable {
 
   /// Makes the predicates record their status. Returns the entry for ALLOWED that excuses their "no".
   private mutating func ask(_ predicates: [SystemCommand], writingTo file: String) -> String {
-    if predicates.contains(where: { $0.name == "[[" }) { return "1" }  // A function can't run this keyword.
-    for name in predicates.compactMap(\.call.first) {
-      predicatePrefixes[name.range.lowerBound, default: ""] += "etch_ask \(file) "
+    for predicate in predicates where predicate.name != "[[" {  // A function can't run this keyword.
+      // The substitution runs before the redirections, and forgets the answer of an earlier predicate.
+      let reset = predicate.redirections.isEmpty ? "" : "$(true 2>/dev/null >|\(file).answer || :)"
+      predicatePrefixes[predicate.call.first?.range.lowerBound ?? 0, default: ""] += "etch_ask \(file)\(reset) "
     }
     return "asked=1"
   }

@@ -46,15 +46,31 @@ package struct SystemLine: Sendable {
 
   /// The names of the plain `$NAME`s. One that also has a form such as `${NAME-}` is optional, and left out.
   package var requiredNames: [String] {
-    let uses = outline.tokens.flatMap(\.variables)
-    let optional = uses.filter { $0.range.count <= $0.name.utf8.count }.map(\.name)
-    return uses.map(\.name).filter { !optional.contains($0) }
+    let plain = outline.tokens.flatMap(\.variables).filter { $0.range.count > $0.name.utf8.count }.map(\.name)
+    let signs = ["-", "+", "=", "?"].flatMap { [$0, ":" + $0] }
+    return plain.filter { name in !signs.contains { text.contains("${\(name)\($0)") } }
   }
 
-  /// The first command of a line such as `cd build` or `X=1`, which changes nothing but its own shell; otherwise nil.
+  /// The first command of a line such as `cd build` or `X=1`, which changes nothing but its own shell, or the `cd` that
+  /// ends a line such as `mkdir build && cd build`; otherwise nil.
   package var futileCommand: SystemCommand? {
     let acting = commands.filter { !["exit", "true", "false", ":"].contains($0.name) }
-    return !writesFile && acting.allSatisfy(\.onlyChangesShell) ? acting.first : nil
+    if !writesFile, acting.allSatisfy(\.onlyChangesShell) { return acting.first }
+    let firstChange = acting.firstIndex { $0.name == "cd" && !$0.isInSubshell }
+    return firstChange == acting.count - 1 ? acting.last : nil
+  }
+
+  /// The line for the output of an etch command. If its first program has a fallback, `cat |` stands for that command,
+  /// so that ``PipelineCheck`` sees a pipeline.
+  package var withSource: SystemLine {
+    guard let first = commands.first, !first.call.isEmpty, !Self.stateBuiltins.contains(first.name),
+      commands.dropFirst().first?.separator == "||",
+      let start = outline.tokens.first(where: { $0.kind != .separator })?.range, start == first.words[0].range
+    else { return self }
+    var bytes = Array(text.utf8)
+    bytes.insert(contentsOf: "command -p cat | ".utf8, at: start.lowerBound)
+    let piped = SystemLine(String(decoding: bytes, as: UTF8.self))
+    return piped.outline.pipelines.contains(where: \.hasFallback) ? piped : self
   }
 
   /// True if the line may set the variable, as in `f=1`, `for f in` or `read f`, but not in `echo f=$f`.
@@ -71,6 +87,7 @@ package struct SystemLine: Sendable {
     return zip(tokens, tokens.dropFirst()).contains { ["for", "("].contains($0.text) && names($1) }
       || outline.commands.contains { command in
         let isSetter = setters.contains(command.name) || command.call.prefix(2).map(\.text) == ["printf", "-v"]
+        if isSetter, command.call.contains(where: { $0.isComputed && $0.text.isEmpty }) { return true }  // `export $(…)`
         return (isSetter || command.call.isEmpty || command.words[0].text.hasPrefix(name + "+="))
           && command.words.contains(where: names)
       }
@@ -103,9 +120,13 @@ extension SystemCommand {
 
   /// The words after `>` and, unless `onlyReplaced` is true, after `>>`.
   package func targets(onlyReplaced: Bool = false) -> [SystemToken] {
-    redirections.filter { sign, _ in
-      let sign = sign.drop { $0.isNumber || $0 == "&" }
-      return sign == ">" || sign == ">|" || (sign == ">>" && !onlyReplaced)
+    redirections.filter { sign, target in
+      switch sign.drop(while: { $0.isNumber || $0 == "&" }) {
+      case ">", ">|": true
+      case ">&": Int(target.text) == nil && target.text != "-"  // Bash takes any other word for a file.
+      case ">>", "<>": !onlyReplaced
+      default: false
+      }
     }.map(\.target)
   }
 }

@@ -37,6 +37,7 @@ package struct SystemLineOutline: Sendable {
   private static let closings = [
     "(": ")", "{": "}", "if": "fi", "while": "done", "until": "done", "for": "done", "case": "esac",
   ]
+  private static let silentCommands: Set = ["true", "false", ":", "break", "continue", "return", "test", "[", "[["]
   private static let unsupportedKeywords: Set = ["function", "select", "coproc"]
 
   package let tokens: [SystemToken]
@@ -73,8 +74,11 @@ package struct SystemLineOutline: Sendable {
   /// Without `wait`, a background pipeline outlives the shell that should hear of its failure. One that the line may
   /// kill doesn't count, because `$!` would name the subshell that checks it.
   var waitsForBackground: Bool {
-    commands.contains { $0.name == "wait" }
-      && !tokens.contains { $0.text.split(whereSeparator: { !$0.isLetter }).contains("kill") }
+    let kills = commands.contains { command in
+      command.nestedCalls.last?.first?.programName == "kill"
+        || (command.name == "trap" && command.call.contains { $0.text.contains("kill") })
+    }
+    return !kills && commands.contains { $0.name == "wait" }
   }
 
   /// True for `if PROGRAM | grep WORD`, where the line asks only for the predicate's answer.
@@ -108,7 +112,7 @@ package struct SystemLineOutline: Sendable {
       extendStage(over: token)
       guard let sign = level.redirection.take() else { return level.command.words.append(token) }
       level.command.redirections.append((sign, token))
-      if sign.hasPrefix("2>"), token.text == "/dev/null" { level.stage?.isSilenced = true }
+      if sign.hasPrefix("2>") || sign.hasPrefix("&>"), token.text == "/dev/null" { level.stage?.isSilenced = true }
     case .separator: readSeparator(at: index)
     }
   }
@@ -164,12 +168,15 @@ package struct SystemLineOutline: Sendable {
       endPipeline()
       // `|| exit` asks for the failure to count.
       guard next?.bareWord != "exit" else { break }
-      let mayPrint = !["true", ":", "break", "continue"].contains(next?.bareWord)
+      let fallback = tokens.dropFirst(index + 1).prefix { $0.kind != .separator }
+      let mayPrint =
+        !Self.silentCommands.contains(next?.programName ?? "")
+        && !fallback.contains { [">", ">>", ">&"].contains($0.text) }
       updateList { [commands, depth = level.command.substitutionDepth] pipeline in
-        pipeline.isHandled = true
         // In `v=$(A | B) || v=0`, the fallback replaces the output.
         let sharesOutput = commands[pipeline.stages[0].commands].last?.substitutionDepth == depth
-        if mayPrint, sharesOutput { pipeline.hasFallback = true }
+        if mayPrint, sharesOutput, !pipeline.isHandled { pipeline.hasFallback = true }
+        pipeline.isHandled = true
       }
     default:
       if outerLevels.isEmpty, exchange(&isInFirstList, with: false) { isBackground = sign == "&" && next == nil }

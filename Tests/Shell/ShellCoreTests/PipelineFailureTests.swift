@@ -28,7 +28,8 @@ struct PipelineFailureTests {
     // The predicate has not run, or its launcher may have failed.
     "grep x < absent | wc -l", "{ grep x; } < absent | wc -l", "grep x /dev/null > absent/f | wc -l",
     "for f in /dev/null absent; do grep x < $f | wc -l; done", "sudo() { false; }; sudo grep x | wc -l",
-    "bzgrep() { false; }; bzgrep x | wc -l", "IFS=0123456789; false | cat; echo after",
+    "for f in /dev/null absent; do grep x < $f; done | wc -l", "bzgrep() { false; }; bzgrep x | wc -l",
+    "IFS=0123456789; false | cat; echo after",
     // The output of the failed pipeline would precede the fallback.
     "cat absent | wc -l || echo 0", "(cat absent | wc -l || echo 0) | tr -d ' '", "echo a | grep -c b || echo 0",
   ]
@@ -57,6 +58,8 @@ struct PipelineFailureTests {
     ("grep x < /dev/null | wc -l | tr -d ' '", "0"), ("X=1 expr length $(printenv X || echo ab) | cat", "2"),
     ("echo a | A=1 grep a | B=2 env printenv B | cat", "2"), ("(cat absent || true) | wc -l | tr -d ' '", "0"),
     ("(echo a; false) | cat || true", "a"), ("v=$(false | wc -l) || v=none; echo $v", "none"),
+    ("echo a | grep -c b || [ $? = 1 ]", "0"), ("echo a | grep -c b || echo none >&2", "0"),
+    ("(echo a | grep -c b || true) && true || echo none", "0"), ("(! test a) | wc -l | tr -d ' '", "0"),
     ("echo abc | cat || echo none", "abc"), ("echo a | (exit 7) || echo $?", "7"),
     ("(yes | cat || echo none >&2) | head -1", "y"),
   ]
@@ -97,6 +100,17 @@ struct PipelineFailureTests {
       !command -v etcdctl || true x/etcdctl --strip-components=1
       """)
     #expect(outcome.status == 0, "\(outcome)")
+  }
+
+  @Test(
+    "An etch command is a stage of the pipeline that has a fallback",
+    arguments: [
+      ("grep -c x || echo 0", nil), ("(grep -c x || echo 0)", nil), ("grep x || echo none", "none"),
+      ("grep 8 || echo none", "80"),
+    ])
+  func fallback(programs: String, value: String?) async throws {
+    let outcome = try await run("let v = get /app/port | \(programs)\nlet v")
+    #expect(value.map { outcome.output == $0 + "\n" } ?? (outcome.status == 1), "\(outcome)")
   }
 
   @Test("Nothing after && runs, also within parentheses")

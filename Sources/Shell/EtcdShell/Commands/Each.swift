@@ -26,7 +26,7 @@ extension Command {
       each.
 
       Writes, copies and exports of an item leave out the keys that the listing has excluded. A command that would
-      change such a key in a listed directory is refused. For a listed key, -r has no effect on a write.
+      change such a key in a listed directory is refused.
 
       An item must not replace what an earlier one has moved. Outside a sourced file, the same holds for cp, >, export
       and `| put`, except in `get /n | … | put /n`. >> joins values without a separator.

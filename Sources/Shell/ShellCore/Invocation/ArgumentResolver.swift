@@ -36,12 +36,6 @@ struct ArgumentResolver: Sendable {
       invocation.exclusions = Exclusions(
         typed.flags.all(Scope.exclusions), optional: typed.flags.all(Scope.optionalExclusions), from: typed.viewpoint)
     }
-    // A listed key stands for itself, and not for a directory of the same name, which the listing may not cover.
-    if typed.flags[Scope.directory], typed.command.effects.contains(.writesKeys), let word = typed.words.first,
-      word.isOneVariable, word.endsInItem(of: .key)
-    {
-      try invocation.flags.replace(Scope.directory.flag, with: Array("false".utf8), word: word)
-    }
     if typed.mayHavePatterns { invocation = try await invocation.resolvingTypedKeys(isNested: isNested) }
     invocation = resolvingDirectories(in: invocation)
     if let loop = RunningLoop.current, !isNested { invocation.spare(loop.excluded) }

@@ -49,7 +49,8 @@ struct OutputPipe: Sendable {
   /// - Parameter invoke: runs the command, with its output on the console that it is given.
   func run(_ invoke: @escaping @Sendable (Console?) async throws -> Void) async throws {
     let variables = try session.programVariables(for: line)
-    let check = PipelineCheck(line, isStored: output?.result != nil)
+    let isStored = output?.result != nil
+    let check = PipelineCheck(isStored && kind == .pipe ? line.withSource : line, isStored: isStored)
     defer { check?.removeFiles() }
     session.console.flush()
     session.console.lendTerminal()
@@ -96,7 +97,7 @@ struct OutputPipe: Sendable {
     let isCancellable = !effects.writes && (!effects.contains(.runsLines) || isEndless)
     let isWaiting = !effects.isDisjoint(with: Session.waitingEffects)
     let sink = ProgramOutput(errors: session.console, holdsErrors: !isWaiting, list: list) { onExit in
-      if let path = line.plainFile(with: session.variables),
+      if let path = line.plainFile(with: session.variables, isForBash: context.syntax != .own),
         let file = RedirectedFile(path, appends: kind == .append, onFailure: onExit)
       {
         return file

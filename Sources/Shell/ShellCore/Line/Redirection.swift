@@ -68,7 +68,12 @@ package final class Redirection: Sendable {
         line.paths(with: session.variables).first ?? "", appends: target.kind == .append, in: session)
       try await invoke(Console(sink: file, to: .redirection()))
     } else {
-      try await OutputPipe(from: parsed, to: target, in: session, printingOn: output).run(invoke)
+      do {
+        try await OutputPipe(from: parsed, to: target, in: session, printingOn: output).run(invoke)
+      } catch  where session.settings.writes.isDryRun && session.script.skippedSteps.count > 0 {
+        session.script.skippedSteps.isResultUnknown = true  // The check may be about what a skipped step does.
+        throw error
+      }
     }
   }
 }

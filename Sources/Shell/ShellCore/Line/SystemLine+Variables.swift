@@ -18,15 +18,17 @@ extension SystemLine {
   }
 
   /// The file of a line that is only `> FILE` or `>> FILE`; nil if the system shell might read its name differently.
-  func plainFile(with variables: Variables) -> String? {
+  ///
+  /// - Parameter isForBash: true for a line that was written for Bash, which matches the name against files and splits
+  ///   its variables. In etch's own lines, it is one name.
+  func plainFile(with variables: Variables, isForBash: Bool) -> String? {
     let generatedTokenCount = 4  // `command -p cat >`
     guard isFileRedirection, outline.isReliable, outline.tokens.count == generatedTokenCount + 1,
       let name = outline.tokens.last, name.kind == .word, !name.isComputed,
       name.variables.allSatisfy({ variables.values[$0.name] != nil })  // The shell itself sets others, such as PWD.
     else { return nil }
-    // Bash also matches the name against files, and splits its variables.
     let path = name.expanded(with: variables)
-    let specialCharacters = name.variables.isEmpty ? "~*?[{" : "~*?[{ \t\n"
+    let specialCharacters = !isForBash ? "~" : name.variables.isEmpty ? "~*?[{" : "~*?[{ \t\n"
     return path.contains(where: specialCharacters.utf8.contains) ? nil : String(validating: path, as: UTF8.self)
   }
 

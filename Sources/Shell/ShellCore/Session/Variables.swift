@@ -48,9 +48,7 @@ package struct Variables: Sendable {
     }
     set(name, to: value, trace: trace)
     // In `let quota = echo $tenant/quota`, the result is a full name too.
-    let isFullName = source?.bytes == value && source?.hasListedName(at: 0) == true
-    let isItem = source?.itemParts.first?.range == value.indices
-    items[name] = isFullName ? (isItem ? source?.itemParts.first?.kind : .derivedName) : nil
+    items[name] = source?.bytes == value && source?.hasListedName(at: 0) == true ? .key : nil
     parameters.remove(name)
     values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
   }

@@ -60,7 +60,7 @@ struct LoopMistakeTests {
       plans
     ),
     (#"keys /t/ | each k get $k > "%/$(hostname)""#, "not made from $k", "export /t/ %/f", plans),
-    (#"keys /t/ | each k !f=${k##*/}; echo > "%/$f""#, "not made from $k", "export /t/ %/f", plans),
+    (#"keys /t/ | each k !f="${k##*/}"; echo > "%/$f""#, "not made from $k", "export /t/ %/f", plans),
     (
       #"keys /t/ | each k get $k > "%/$(echo "$k" | sed 's,.*/,,')""#, #"$(echo "$k" | tr / _)"#,
       #"keys /t/ | each k get $k > "%/$(echo "$k" | tr / _).txt""#, plans
@@ -77,8 +77,8 @@ struct LoopMistakeTests {
       #"keys /t/ | grep "^/t/${empty-}" | each k del $k"#, ""
     ),
     (
-      ":set format json\nkeys /t/ | grep -v /a/ | each k del $k", "-w simple",
-      ":set format json\nkeys /t/ -w simple | grep -v /a/ | each k del $k", "/t/a/plan=free"
+      ":set output json\nkeys /t/ | grep -v /a/ | each k del $k", "-w simple",
+      ":set output json\nkeys /t/ -w simple | grep -v /a/ | each k del $k", "/t/a/plan=free"
     ),
     (
       "ls /t | each t export $t %/d --format folder --strip $t", "strip less",
@@ -117,9 +117,6 @@ struct LoopMistakeTests {
       ("ls /t | each t put /progress $t", "/progress=/t/b/ \(plans)"),
       ("put /n 1\nls /t | each t get /n | sed s/^/1/ | put /n", "/n=111 \(plans)"),
       ("!printf 'x\\nx\\n' | each h cp /t/a/plan /$h", "\(plans) /x=free"),
-      ("put /t/a 1\ngrep -l 1 /t | each k rm -r $k", plans),
-      ("put /t/a 1\nls /t | grep a | each k mv -r $k /x$k", "/t/b/plan=paid /x/t/a/plan=free /x/t/a=1"),
-      ("!printf 'let d = echo ${t}a\\nrm -r $d\\n' > %/f\nls / | each t source %/f", "/t/b/plan=paid"),
       ("ls /t/a$empty | each k del $k", "/t/b/plan=paid"),
       ("keys /t/ | each k get $k >> %/f\nput /all < %/f", "/all=freepaid \(plans)"),
       (
@@ -140,7 +137,7 @@ struct LoopMistakeTests {
 
   @Test(
     "An item doesn't replace what an earlier one has moved or copied into a directory",
-    arguments: ["ls /t | each k mv -r $k /x/", "keys /t/ | each k cp $k /x/", "keys /t/ | each k source %/f"])
+    arguments: ["ls /t | each k mv -r $k /x/", "ls /t | each k cp -r $k /x/", "keys /t/ | each k source %/f"])
   func collision(line: String) async throws {
     let result = try await run("!echo 'mv $k /x/' > %/f\n\(line)")
     #expect(
@@ -185,7 +182,7 @@ struct LoopMistakeTests {
     let result = try await run(
       """
       put /t/k 1 --ttl 60
-      :set format \(mode == .script ? "yaml" : "simple")
+      :set output \(mode == .script ? "yaml" : "simple")
       \(filtered) %/alone | sed d
       \(filtered) %/looped | each line echo $line
       !test -s %/alone && cmp %/alone %/looped
@@ -232,10 +229,17 @@ struct LoopMistakeTests {
     #expect(repaired.status == 0 && repaired.output.contains("-paid") && repaired.keys == Self.plans, "\(repaired)")
   }
 
+  @Test("A check that fails after a skipped step leaves the result of a dry run open")
+  func checkAfterSkippedStep() async throws {
+    let result = try await run("role add r\nrole list | grep r", writes: .dryRun(runsKeptPrograms: true))
+    #expect(result.status != 0 && result.errors.contains("not known") && !result.errors.contains("would fail"))
+  }
+
   @Test(
     "--run-let runs checks, and nothing that may act",
     arguments: [
-      ("grep -q paid", 1), ("grep -q paid > %/f", 0), ("sh -c false", 0), ("sort -o %/absent/f", 0),
+      ("grep -q paid", 1), ("grep -q paid > %/f", 0), ("sh -c false", 0), ("grep paid >& %/f", 0),
+      ("sort -o %/absent/f", 0),
       ("grep free && sh -c false", 0),
     ])
   func checks(pipeline: String, status: Int32) async throws {
