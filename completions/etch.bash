@@ -19,7 +19,7 @@ _etch() {
   local everywhere='--write-out --hex --command-timeout --show-secrets --help --endpoints --context --local --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --insecure-skip-tls-verify --insecure-transport --insecure-discovery --discovery-srv --discovery-srv-name --debug --data-dir --from-snapshot --replay --listen --nodes --config-file --keep-going --readonly --salvage --until --strict --warnings-as-errors --atomic'
   for ((index = 1; index < last; index++)); do
     case ${words[index]} in
-      --file|-f|--command|-c|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--ssh|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--discovery-srv|-d|--discovery-srv-name|--data-dir|--from-snapshot|--replay|--listen|--nodes|--config-file|--until|--max-request-bytes|--max-recv-bytes|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--exclude|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--format|--strip|--depth|--max-delete|--into|--regexp|-e|--max-count|-m|--after-context|-A|--before-context|-B|--context-lines|-C|--sort|--with|--settle|--count|--timeout|--peer-urls|--wait-timeout|--metrics-urls|--watch-time|--new-user-password|--member|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--max-wals|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--client-cert-allowed-cn|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
+      --file|-f|--command|-c|--variable|-v|--write-out|-w|--command-timeout|--endpoints|--context|--ssh|--cacert|--cert|--key|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--discovery-srv|-d|--discovery-srv-name|--data-dir|--from-snapshot|--replay|--listen|--nodes|--config-file|--until|--max-request-bytes|--max-recv-bytes|--limit|--order|--sort-by|--consistency|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--exclude|--exclude-optional|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--format|--strip|--depth|--max-delete|--into|--regexp|-e|--max-count|-m|--after-context|-A|--before-context|-B|--context-lines|-C|--sort|--with|--settle|--count|--timeout|--peer-urls|--wait-timeout|--metrics-urls|--watch-time|--new-user-password|--member|--wal-dir|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-cert|--dest-key|--dest-cacert|--dest-user|--dest-password|--load|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--max-wals|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--initial-cluster-state|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--v2-deprecation|--cert-file|--key-file|--client-crl-file|--client-cert-allowed-hostname|--client-cert-allowed-cn|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--peer-crl-file|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-format|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) ((index++)) ;;
       *['<>']) ((index++)) ;;
       -*) ;;
       *)
@@ -43,7 +43,7 @@ _etch() {
     --log-format) _etch_words 'json console'; return ;;
     --context) _etch_words "$(sed -n 's/^[[:blank:]]*context[[:blank:]]\{1,\}\([^[:blank:]]*\).*/\1/p' ~/.etchrc 2>/dev/null)"; return ;;
     --file|-f|--cacert|--cert|--key|--data-dir|--from-snapshot|--replay|--config-file|--with|--wal-dir|--dest-cert|--dest-key|--dest-cacert|--cert-file|--key-file|--client-crl-file|--trusted-ca-file|--peer-cert-file|--peer-key-file|--peer-client-cert-file|--peer-client-key-file|--peer-trusted-ca-file|--peer-crl-file) _etch_paths -f; return ;;
-    --command|-c|--variable|-v|--command-timeout|--endpoints|--ssh|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--discovery-srv|-d|--discovery-srv-name|--listen|--nodes|--until|--max-request-bytes|--max-recv-bytes|--limit|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--exclude|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--strip|--depth|--max-delete|--into|--regexp|-e|--max-count|-m|--after-context|-A|--before-context|-B|--context-lines|-C|--settle|--count|--timeout|--peer-urls|--wait-timeout|--metrics-urls|--watch-time|--new-user-password|--member|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-user|--dest-password|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--max-wals|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--client-cert-allowed-hostname|--client-cert-allowed-cn|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) return ;;
+    --command|-c|--variable|-v|--command-timeout|--endpoints|--ssh|--server-name|--user|--password|--auth-jwt-token|--dial-timeout|--keepalive-time|--keepalive-timeout|--discovery-srv|-d|--discovery-srv-name|--listen|--nodes|--until|--max-request-bytes|--max-recv-bytes|--limit|--min-mod-rev|--max-mod-rev|--min-create-rev|--max-create-rev|--exclude|--exclude-optional|--rev|--lease|--ttl|--if-rev|--within|--fails-with|--strip|--depth|--max-delete|--into|--regexp|-e|--max-count|-m|--after-context|-A|--before-context|-B|--context-lines|-C|--settle|--count|--timeout|--peer-urls|--wait-timeout|--metrics-urls|--watch-time|--new-user-password|--member|--name|--initial-cluster|--initial-cluster-token|--initial-advertise-peer-urls|--bump-revision|--initial-memory-map-size|--target-version|--revisions|--prefix|--max-txn-ops|--dest-prefix|--dest-user|--dest-password|--total|--clients|--val-size|--swap-with-value|--swap-with-index|--with-value|--with-index|--snapshot-count|--heartbeat-interval|--election-timeout|--listen-peer-urls|--listen-client-urls|--max-wals|--quota-backend-bytes|--max-concurrent-streams|--grpc-keepalive-min-time|--grpc-keepalive-interval|--grpc-keepalive-timeout|--raft-read-timeout|--raft-write-timeout|--advertise-client-urls|--max-learners|--auto-compaction-retention|--auto-compaction-mode|--client-cert-allowed-hostname|--client-cert-allowed-cn|--peer-cert-allowed-cn|--peer-cert-allowed-hostname|--self-signed-cert-validity|--cipher-suites|--tls-min-version|--tls-max-version|--cors|--host-whitelist|--auth-token|--bcrypt-cost|--auth-token-ttl|--listen-metrics-urls|--listen-client-http-urls|--metrics|--logger|--log-outputs|--log-level|--log-rotation-config-json|--feature-gates|--experimental-corrupt-check-time|--experimental-compact-hash-check-time|--experimental-watch-progress-notify-interval|--experimental-warning-apply-duration|--experimental-warning-unary-request-duration|--log-output) return ;;
   esac
   case $first,$second in
     ,)
@@ -69,11 +69,11 @@ _etch() {
   esac
   case $first,$second in
     get,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream --recursive --exclude --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     put,*)
       if [[ $current == -* ]]; then _etch_words "--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev --dry-run --yes $everywhere"; fi ;;
     del,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --prev-kv --range --dry-run --yes --recursive --exclude $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --from-key --prev-kv --range --dry-run --yes --recursive --exclude --exclude-optional $everywhere"; fi ;;
     txn,*)
       if [[ $current == -* ]]; then _etch_words "--interactive --dry-run --yes --rev $everywhere"; fi ;;
     assert,*)
@@ -81,39 +81,39 @@ _etch() {
     edit,*)
       if [[ $current == -* ]]; then _etch_words "--dry-run --yes $everywhere"; fi ;;
     cp,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --exclude --if-rev --dry-run --yes --recursive --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --exclude --if-rev --dry-run --yes --recursive --exclude-optional --rev $everywhere"; fi ;;
     mv,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --exclude --if-rev --dry-run --yes --recursive $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --exclude --if-rev --dry-run --yes --recursive --exclude-optional $everywhere"; fi ;;
     export,*)
-      if [[ $current == -* ]]; then _etch_words "--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --exclude --rev $everywhere"; else _etch_paths -f; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --exclude --exclude-optional --rev $everywhere"; else _etch_paths -f; fi ;;
     import,*)
-      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --into --strip --exclude --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage $everywhere"; else _etch_paths -f; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --into --strip --exclude --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --exclude-optional $everywhere"; else _etch_paths -f; fi ;;
     browse,*)
       if [[ $current == -* ]]; then _etch_words "--rev $everywhere"; fi ;;
     ls,*)
-      if [[ $current == -* ]]; then _etch_words "--recursive --long --prefix --exclude --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--recursive --long --prefix --exclude --exclude-optional --rev $everywhere"; fi ;;
     tree,*)
-      if [[ $current == -* ]]; then _etch_words "--depth --prefix --recursive --exclude --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--depth --prefix --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     find,*)
-      if [[ $current == -* ]]; then _etch_words "--ignore-case --prefix --exclude --recursive --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--ignore-case --prefix --exclude --recursive --exclude-optional --rev $everywhere"; fi ;;
     keys,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --recursive --exclude --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     grep,*)
-      if [[ $current == -* ]]; then _etch_words "--ignore-case --regexp --extended-regexp --fixed-strings --word-regexp --keys-only --files-with-matches --max-count --invert-match --files-without-match --count --quiet --only-matching --line-number --no-filename --after-context --before-context --context-lines --prefix --recursive --exclude --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--ignore-case --regexp --extended-regexp --fixed-strings --word-regexp --keys-only --files-with-matches --max-count --invert-match --files-without-match --count --quiet --only-matching --line-number --no-filename --after-context --before-context --context-lines --prefix --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     du,*)
-      if [[ $current == -* ]]; then _etch_words "--count-only --sort --prefix --recursive --exclude --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--count-only --sort --prefix --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     log,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --limit --full --recursive --exclude --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --limit --full --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     diff,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --keys-only --exit-code --with --into --strip --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --rev --recursive --exclude $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --keys-only --exit-code --with --into --strip --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --rev --recursive --exclude --exclude-optional $everywhere"; fi ;;
     revert,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --dry-run --yes --rev --recursive --exclude $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --dry-run --yes --rev --recursive --exclude --exclude-optional $everywhere"; fi ;;
     watch,*)
-      if [[ $current == -* ]]; then _etch_words "--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive --exclude $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive --exclude --exclude-optional $everywhere"; fi ;;
     await,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --count --timeout --full --recursive --exclude --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --count --timeout --full --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     monitor,*)
-      if [[ $current == -* ]]; then _etch_words "--clients --prefix --recursive --exclude $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--clients --prefix --recursive --exclude --exclude-optional $everywhere"; fi ;;
     lease,grant)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     lease,revoke)
@@ -247,9 +247,9 @@ _etch() {
     fix,nospace)
       if [[ $current == -* ]]; then _etch_words "--yes --dry-run --metrics-urls $everywhere"; fi ;;
     bigkeys,*)
-      if [[ $current == -* ]]; then _etch_words "--limit --prefix --recursive --exclude --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--limit --prefix --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     hotkeys,*)
-      if [[ $current == -* ]]; then _etch_words "--limit --revisions --depth --sort --prefix --recursive --exclude --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--limit --revisions --depth --sort --prefix --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     make-mirror,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --rev --max-txn-ops --dest-prefix --no-dest-prefix --dest-cert --dest-key --dest-cacert --dest-insecure-transport --dest-user --dest-password --yes $everywhere"; fi ;;
     check,perf)
@@ -285,7 +285,7 @@ _etch() {
     version,*)
       if [[ $current == -* ]]; then _etch_words "$everywhere"; fi ;;
     help,*)
-      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft lab auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell leases scripts results recipes connecting contexts developing time-travel files kubernetes access fault-lab serving metrics local-cluster clusters incidents findings error-messages recovery replay etcd-tools compatibility glossary promises changes benchmarks'; fi ;;
+      if [[ $current == -* ]]; then _etch_words "$everywhere"; elif [[ -z $second ]]; then _etch_words 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft lab auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell leases scripts results recipes connecting contexts developing time-travel files kubernetes access fault-lab serving metrics local-cluster clusters incidents findings error-messages recovery replay etcd-tools compatibility glossary promises changes older-changes benchmarks'; fi ;;
     set,*)
       if [[ $current == -* ]]; then _etch_words "--ttl --swap-with-value --swap-with-index --dry-run --yes $everywhere"; fi ;;
     mk,*)
@@ -293,7 +293,7 @@ _etch() {
     update,*)
       if [[ $current == -* ]]; then _etch_words "--ttl --dry-run --yes $everywhere"; fi ;;
     rm,*)
-      if [[ $current == -* ]]; then _etch_words "--recursive --with-value --with-index --dry-run --yes --prefix --exclude $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--recursive --with-value --with-index --dry-run --yes --prefix --exclude --exclude-optional $everywhere"; fi ;;
     mkdir,*)
       if [[ $current == -* ]]; then _etch_words "--rev $everywhere"; fi ;;
     rmdir,*)

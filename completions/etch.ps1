@@ -2,7 +2,7 @@
 
 Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
   param($current, $line, $cursor)
-  $withValue = '--file -f --command -c --variable -v --write-out -w --command-timeout --endpoints --context --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --discovery-srv -d --discovery-srv-name --data-dir --from-snapshot --replay --listen --nodes --config-file --until --max-request-bytes --max-recv-bytes --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --exclude --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --max-delete --into --regexp -e --max-count -m --after-context -A --before-context -B --context-lines -C --sort --with --settle --count --timeout --peer-urls --wait-timeout --metrics-urls --watch-time --new-user-password --member --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --max-wals --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
+  $withValue = '--file -f --command -c --variable -v --write-out -w --command-timeout --endpoints --context --ssh --cacert --cert --key --server-name --user --password --auth-jwt-token --dial-timeout --keepalive-time --keepalive-timeout --discovery-srv -d --discovery-srv-name --data-dir --from-snapshot --replay --listen --nodes --config-file --until --max-request-bytes --max-recv-bytes --limit --order --sort-by --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --exclude --exclude-optional --rev --lease --ttl --if-rev --within --fails-with --format --strip --depth --max-delete --into --regexp -e --max-count -m --after-context -A --before-context -B --context-lines -C --sort --with --settle --count --timeout --peer-urls --wait-timeout --metrics-urls --watch-time --new-user-password --member --wal-dir --name --initial-cluster --initial-cluster-token --initial-advertise-peer-urls --bump-revision --initial-memory-map-size --target-version --revisions --prefix --max-txn-ops --dest-prefix --dest-cert --dest-key --dest-cacert --dest-user --dest-password --load --total --clients --val-size --swap-with-value --swap-with-index --with-value --with-index --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --max-wals --quota-backend-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --raft-read-timeout --raft-write-timeout --initial-cluster-state --advertise-client-urls --max-learners --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --trusted-ca-file --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --logger --log-outputs --log-level --log-format --log-rotation-config-json --feature-gates --experimental-corrupt-check-time --experimental-compact-hash-check-time --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --log-output'.Split(' ')
   $first = $second = $previous = ''
   foreach ($element in $line.CommandElements | Select-Object -Skip 1) {
     if ($element.Extent.EndOffset -ge $cursor) { break }
@@ -35,29 +35,29 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
     switch -CaseSensitive ($first, "$first $second") {
       '' { '--file --command --version --variable --stay --echo --check --dry-run --run-let --batch' }
       'serve' { '--config-file --version --name --data-dir --wal-dir --snapshot-count --heartbeat-interval --election-timeout --listen-peer-urls --listen-client-urls --max-wals --quota-backend-bytes --max-txn-ops --max-request-bytes --max-concurrent-streams --grpc-keepalive-min-time --grpc-keepalive-interval --grpc-keepalive-timeout --socket-reuse-port --raft-read-timeout --raft-write-timeout --initial-advertise-peer-urls --initial-cluster --initial-cluster-state --initial-cluster-token --advertise-client-urls --strict-reconfig-check --max-learners --pre-vote --auto-compaction-retention --auto-compaction-mode --v2-deprecation --cert-file --key-file --client-cert-auth --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --skip-client-san-verification --trusted-ca-file --auto-tls --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-client-cert-auth --peer-trusted-ca-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-auto-tls --peer-crl-file --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --cors --host-whitelist --auth-token --bcrypt-cost --auth-token-ttl --listen-metrics-urls --listen-client-http-urls --metrics --enable-grpc-gateway --logger --log-outputs --log-level --log-format --enable-log-rotation --log-rotation-config-json --feature-gates --experimental-initial-corrupt-check --experimental-corrupt-check-time --experimental-compact-hash-check-enabled --experimental-compact-hash-check-time --experimental-enable-lease-checkpoint --experimental-peer-skip-client-san-verification --experimental-watch-progress-notify-interval --experimental-warning-apply-duration --experimental-warning-unary-request-duration --force-new-cluster --debug --log-output' }
-      'get' { '--prefix --from-key --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream --recursive --exclude --rev' }
+      'get' { '--prefix --from-key --limit --order --sort-by --keys-only --count-only --consistency --min-mod-rev --max-mod-rev --min-create-rev --max-create-rev --print-value-only --missing-ok --stream --recursive --exclude --exclude-optional --rev' }
       'put' { '--lease --prev-kv --ignore-value --ignore-lease --ttl --if-absent --if-rev --dry-run --yes' }
-      'del' { '--prefix --from-key --prev-kv --range --dry-run --yes --recursive --exclude' }
+      'del' { '--prefix --from-key --prev-kv --range --dry-run --yes --recursive --exclude --exclude-optional' }
       'txn' { '--interactive --dry-run --yes --rev' }
       'assert' { '--within --fails --fails-with --rev' }
       'edit' { '--dry-run --yes' }
-      'cp' { '--prefix --exclude --if-rev --dry-run --yes --recursive --rev' }
-      'mv' { '--prefix --exclude --if-rev --dry-run --yes --recursive' }
-      'export' { '--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --exclude --rev' }
-      'import' { '--dry-run --yes --into --strip --exclude --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage' }
+      'cp' { '--prefix --exclude --if-rev --dry-run --yes --recursive --exclude-optional --rev' }
+      'mv' { '--prefix --exclude --if-rev --dry-run --yes --recursive --exclude-optional' }
+      'export' { '--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --exclude --exclude-optional --rev' }
+      'import' { '--dry-run --yes --into --strip --exclude --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --exclude-optional' }
       'browse' { '--rev' }
-      'ls' { '--recursive --long --prefix --exclude --rev' }
-      'tree' { '--depth --prefix --recursive --exclude --rev' }
-      'find' { '--ignore-case --prefix --exclude --recursive --rev' }
-      'keys' { '--prefix --recursive --exclude --rev' }
-      'grep' { '--ignore-case --regexp --extended-regexp --fixed-strings --word-regexp --keys-only --files-with-matches --max-count --invert-match --files-without-match --count --quiet --only-matching --line-number --no-filename --after-context --before-context --context-lines --prefix --recursive --exclude --rev' }
-      'du' { '--count-only --sort --prefix --recursive --exclude --rev' }
-      'log' { '--prefix --limit --full --recursive --exclude --rev' }
-      'diff' { '--prefix --keys-only --exit-code --with --into --strip --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --rev --recursive --exclude' }
-      'revert' { '--prefix --dry-run --yes --rev --recursive --exclude' }
-      'watch' { '--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive --exclude' }
-      'await' { '--prefix --count --timeout --full --recursive --exclude --rev' }
-      'monitor' { '--clients --prefix --recursive --exclude' }
+      'ls' { '--recursive --long --prefix --exclude --exclude-optional --rev' }
+      'tree' { '--depth --prefix --recursive --exclude --exclude-optional --rev' }
+      'find' { '--ignore-case --prefix --exclude --recursive --exclude-optional --rev' }
+      'keys' { '--prefix --recursive --exclude --exclude-optional --rev' }
+      'grep' { '--ignore-case --regexp --extended-regexp --fixed-strings --word-regexp --keys-only --files-with-matches --max-count --invert-match --files-without-match --count --quiet --only-matching --line-number --no-filename --after-context --before-context --context-lines --prefix --recursive --exclude --exclude-optional --rev' }
+      'du' { '--count-only --sort --prefix --recursive --exclude --exclude-optional --rev' }
+      'log' { '--prefix --limit --full --recursive --exclude --exclude-optional --rev' }
+      'diff' { '--prefix --keys-only --exit-code --with --into --strip --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --rev --recursive --exclude --exclude-optional' }
+      'revert' { '--prefix --dry-run --yes --rev --recursive --exclude --exclude-optional' }
+      'watch' { '--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive --exclude --exclude-optional' }
+      'await' { '--prefix --count --timeout --full --recursive --exclude --exclude-optional --rev' }
+      'monitor' { '--clients --prefix --recursive --exclude --exclude-optional' }
       'lease revoke' { '--dry-run --yes' }
       'lease timetolive' { '--keys' }
       'lease list' { '--long' }
@@ -97,8 +97,8 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'alarm disarm' { '--yes' }
       'downgrade enable' { '--yes' }
       'fix nospace' { '--yes --dry-run --metrics-urls' }
-      'bigkeys' { '--limit --prefix --recursive --exclude --rev' }
-      'hotkeys' { '--limit --revisions --depth --sort --prefix --recursive --exclude --rev' }
+      'bigkeys' { '--limit --prefix --recursive --exclude --exclude-optional --rev' }
+      'hotkeys' { '--limit --revisions --depth --sort --prefix --recursive --exclude --exclude-optional --rev' }
       'make-mirror' { '--prefix --rev --max-txn-ops --dest-prefix --no-dest-prefix --dest-cert --dest-key --dest-cacert --dest-insecure-transport --dest-user --dest-password --yes' }
       'check perf' { '--load --prefix --auto-compact --auto-defrag --yes' }
       'check datascale' { '--load --prefix --auto-compact --auto-defrag --yes' }
@@ -110,7 +110,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'set' { '--ttl --swap-with-value --swap-with-index --dry-run --yes' }
       'mk' { '--ttl --dry-run --yes' }
       'update' { '--ttl --dry-run --yes' }
-      'rm' { '--recursive --with-value --with-index --dry-run --yes --prefix --exclude' }
+      'rm' { '--recursive --with-value --with-index --dry-run --yes --prefix --exclude --exclude-optional' }
       'mkdir' { '--rev' }
       'rmdir' { '--rev' }
     }
@@ -131,7 +131,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'check' { 'perf datascale v2store' }
       'bench' { 'put get watch txn' }
       'completion' { 'bash zsh fish powershell' }
-      'help' { 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft lab auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell leases scripts results recipes connecting contexts developing time-travel files kubernetes access fault-lab serving metrics local-cluster clusters incidents findings error-messages recovery replay etcd-tools compatibility glossary promises changes benchmarks' }
+      'help' { 'get put del txn assert edit cp mv export import browse ls tree find keys grep du log diff revert watch await monitor lease lock elect locks member move-leader status health top endpoint raft lab auth can user role compaction defrag snapshot hashkv migrate alarm downgrade fix bigkeys hotkeys make-mirror check bench repeat every time sleep explain echo completion options version help set mk update rm mkdir rmdir cluster-health all @keys @navigation @revisions @watches @leases @locks @members @health @lab @auth @maintenance @session @v2 getting-started shell leases scripts results recipes connecting contexts developing time-travel files kubernetes access fault-lab serving metrics local-cluster clusters incidents findings error-messages recovery replay etcd-tools compatibility glossary promises changes older-changes benchmarks' }
     }
   }
   "$found".Split(' ') | Where-Object { $_ -and $_.StartsWith($current) } | Select-Object -Unique
