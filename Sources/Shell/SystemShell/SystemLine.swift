@@ -87,7 +87,8 @@ package struct SystemLine: Sendable {
     return zip(tokens, tokens.dropFirst()).contains { ["for", "("].contains($0.text) && names($1) }
       || outline.commands.contains { command in
         let isSetter = setters.contains(command.name) || command.call.prefix(2).map(\.text) == ["printf", "-v"]
-        if isSetter, command.call.contains(where: { $0.isComputed && $0.text.isEmpty }) { return true }  // `export $(…)`
+        // `export $(…)` may set anything.
+        if isSetter, command.call.contains(where: { $0.isComputed && $0.text.isEmpty }) { return true }
         return (isSetter || command.call.isEmpty || command.words[0].text.hasPrefix(name + "+="))
           && command.words.contains(where: names)
       }

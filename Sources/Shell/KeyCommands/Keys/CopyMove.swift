@@ -13,7 +13,7 @@ extension Command {
 
   package static let cp = Command(
     "cp", group: .keys, summary: "Copies a key, or all keys with a prefix", parameters: sourceAndDestination,
-    flags: Flag.list(Scope.prefix, Scope.exclusions, ifRevision) + Plan.flags,
+    flags: Flag.list(Scope.prefix, Scope.exclusions, Scope.optionalExclusions, ifRevision) + Plan.flags,
     details: """
       Copies the value to new_key, overwriting any existing value. If new_key ends with a slash, the key is copied
       into that directory. The copy is not attached to a lease.
@@ -29,7 +29,7 @@ extension Command {
 
   package static let mv = Command(
     "mv", group: .keys, summary: "Renames a key, or all keys with a prefix", parameters: sourceAndDestination,
-    flags: Flag.list(Scope.prefix, Scope.exclusions, ifRevision) + Plan.flags,
+    flags: Flag.list(Scope.prefix, Scope.exclusions, Scope.optionalExclusions, ifRevision) + Plan.flags,
     details: """
       Renames the key to new_key, overwriting any existing value. If new_key ends with a slash, the key is moved into
       that directory. Each key moves atomically and keeps its lease, but moving many keys can take several

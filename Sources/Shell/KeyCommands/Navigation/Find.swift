@@ -12,7 +12,7 @@ extension Command {
     parameters: [
       Parameter("pattern", .text).naming(.keyPattern), Parameter("directory", .directory, .literal, optional: true),
     ],
-    flags: [ignoresCase, Scope.prefix, Scope.exclusions],
+    flags: [ignoresCase, Scope.prefix, Scope.exclusions, Scope.optionalExclusions],
     details: """
       Lists the keys whose last path segments match the pattern. For example, `port` finds /app/port and /app/db/port,
       and `db/*` finds the keys in any directory named db. In a pattern, * matches any text within a segment, ?

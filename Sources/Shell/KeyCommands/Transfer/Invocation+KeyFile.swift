@@ -36,7 +36,7 @@ enum KeyFileFlags {
 
   static let mapFlags = Flag.list(depth, spreadsLists)
   static let all =
-    Flag.list(into, strip, Scope.exclusions, prunes, DeletionLimit.flag, format) + mapFlags
+    Flag.list(into, strip, Scope.exclusions, Scope.optionalExclusions, prunes, DeletionLimit.flag, format) + mapFlags
     + Flag.list(allowsEmpty, allowsIncomplete, GlobalFlags.salvage)
 
   /// The same flags, described for `diff`, which changes nothing.

@@ -185,10 +185,8 @@ extension [Flag] {
     var implied: [Flag] = []
     let scopes = Flag.list(Scope.prefix, Scope.directory)
     if parameters.contains(where: \.isPrefix) || scopes.contains(where: hasScope) { implied += scopes }
-    if parameters.contains(where: { $0.use == .reads || $0.use == .changes })
-      || contains(where: { $0.name == Scope.exclusions.flag.name })
-    {
-      implied += Flag.list(Scope.exclusions, Scope.optionalExclusions)
+    if parameters.contains(where: { $0.use == .reads || $0.use == .changes }) {
+      implied += [Scope.exclusions.flag, Scope.optionalExclusions.flag]
     }
     if effects.contains(.readsKeys) {
       implied.append(Revision.read.flag)

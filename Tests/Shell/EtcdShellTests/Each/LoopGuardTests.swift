@@ -83,6 +83,12 @@ struct LoopGuardTests {
     return items.map { body.replacing("$k", with: $0) }.joined(separator: "\n")
   }
 
+  @Test("Each command with --exclude has --exclude-optional too")
+  func optionalExclusions() {
+    func names(with flag: String) -> [String] { Command.names { $0.flags.contains { $0.name == flag } } }
+    #expect(names(with: "exclude") == names(with: "exclude-optional"))
+  }
+
   @Test("An empty variable or a misspelt exclusion stops it, and an excluded key stays", arguments: writers)
   func selection(name: String) async throws {
     let untouched = try await run("echo")
