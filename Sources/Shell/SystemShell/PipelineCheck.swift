@@ -19,8 +19,9 @@ package struct PipelineCheck: Sendable {
   ///
   /// - `etch_begin FILE…` fills the files of a pipeline. If it can't, as on a full disk, the check is "blind".
   /// - `etch_resume` gives a stage the `$?` and `set -e` that it would have had.
-  /// - `etch_ask OUTPUT PREDICATE…` runs a predicate, and records its status in OUTPUT.answer. Bash has status 1 for a
-  ///   failed redirection too, but then never calls the function.
+  /// - `etch_note OUTPUT STATUS` records a predicate's status in OUTPUT.answer, and keeps `$?`.
+  /// - `etch_ask OUTPUT PREDICATE…` runs a predicate, and notes its status. Bash has status 1 for a failed redirection
+  ///   too, but then never calls the function.
   /// - `etch_left OUTPUT` tells whether the reader is done. A blind check finds out by writing to the pipe.
   /// - `etch_end STATUS INPUT OUTPUT ALLOWED NAME` judges a stage unless OUTPUT is empty, and records that it is done.
   ///   It records a failure in OUTPUT.failed, and a predicate's status 1 in OUTPUT.false. Unless NAME is empty, a
@@ -32,8 +33,8 @@ package struct PipelineCheck: Sendable {
     for etch_file do echo 2>/dev/null >>"$etch_file" || etch_blind=1; done; }; \
     etch_resume() { case $etch_options in *e*) set -e;; esac; return "$etch_last"; }; \
     etch_call() { shift; "$@"; }; \
-    etch_ask() { etch_call "$@" && set -- "$1" 0 || set -- "$1" "$?"; \
-    echo "$2" 2>/dev/null >|"$1.answer" || :; return "$2"; }; \
+    etch_note() { set -- "$1" "$2" "$?"; echo "$2" 2>/dev/null >|"$1.answer" || :; return "$3"; }; \
+    etch_ask() { etch_call "$@" && etch_note "$1" 0 || etch_note "$1" "$?"; }; \
     etch_in() { case " $2 " in *" $1 "*) return 0;; esac; return 1; }; \
     etch_left() { if [ -n "$etch_blind" ]; then ! (echo) 2>/dev/null; else [ ! -s "$1" ]; fi; }; \
     etch_end() { etch_answer=$etch_blind; \
@@ -79,13 +80,15 @@ package struct PipelineCheck: Sendable {
   /// - Parameters:
   ///   - isStored: true if `let` or `put` stores the output, or `each` takes its items from it.
   ///   - isJob: true if etch waits for the line, although it ends in `&`.
-  package init?(_ line: SystemLine, isStored: Bool, isJob: Bool = false) {
-    let outline = line.outline
+  ///   - isFed: true if the first program reads the output of an etch command.
+  package init?(_ line: SystemLine, isStored: Bool, isJob: Bool = false, isFed: Bool = false) {
+    let outline = isFed && isStored ? SystemLineOutline(line.text.utf8, isFed: true) : line.outline
     let isAwaited = isJob || outline.waitsForBackground
     let pipelines = outline.pipelines.filter { pipeline in
       // In a further subshell, `jobs` would find no jobs.
       let listsJobs = outline.commands[pipeline.stages[0].commands].contains { $0.name == "jobs" }
-      let needsCheck = !outline.testsPredicate(pipeline) || (isStored && pipeline.hasFallback)
+      let needsCheck =
+        (pipeline.stages.count > 1 && !outline.testsPredicate(pipeline)) || (isStored && pipeline.hasFallback)
       return needsCheck && !listsJobs && (isAwaited || !pipeline.isInBackground)
     }
     guard outline.isReliable, !pipelines.isEmpty else { return nil }
@@ -146,10 +149,15 @@ package struct PipelineCheck: Sendable {
 
   /// Makes the predicates record their status. Returns the entry for ALLOWED that excuses their "no".
   private mutating func ask(_ predicates: [SystemCommand], writingTo file: String) -> String {
-    for predicate in predicates where predicate.name != "[[" {  // A function can't run this keyword.
-      // The substitution runs before the redirections, and forgets the answer of an earlier predicate.
-      let reset = predicate.redirections.isEmpty ? "" : "$(true 2>/dev/null >|\(file).answer || :)"
-      predicatePrefixes[predicate.call.first?.range.lowerBound ?? 0, default: ""] += "etch_ask \(file)\(reset) "
+    for predicate in predicates {
+      guard let name = predicate.call.first?.range else { continue }
+      if predicate.name == "[[" {  // A function can't run this keyword, so note that it has begun.
+        predicatePrefixes[name.upperBound, default: ""] += " \"$(etch_note \(file) 1)\" || "
+      } else {
+        // The substitution runs before the redirections, and replaces the answer of an earlier predicate.
+        let reset = predicate.redirections.isEmpty ? "" : "$(etch_note \(file) 0)"
+        predicatePrefixes[name.lowerBound, default: ""] += "etch_ask \(file)\(reset) "
+      }
     }
     return "asked=1"
   }

@@ -40,6 +40,9 @@ package struct SystemCommand: Sendable {
     nestedCalls.compactMap(\.first?.programName).first { !Self.transparentLaunchers.contains($0) } ?? name
   }
 
+  /// False for an assignment or a builtin that must not be moved into a subshell.
+  var isProgram: Bool { !call.isEmpty && !SystemLine.stateBuiltins.contains(name) && name != "exec" && name != "exit" }
+
   package var isPredicate: Bool { Self.predicates.contains(decidingName) }
 
   package var onlyChecks: Bool { isPredicate || Self.harmlessPrograms.contains(decidingName) }

@@ -56,21 +56,8 @@ package struct SystemLine: Sendable {
   package var futileCommand: SystemCommand? {
     let acting = commands.filter { !["exit", "true", "false", ":"].contains($0.name) }
     if !writesFile, acting.allSatisfy(\.onlyChangesShell) { return acting.first }
-    let firstChange = acting.firstIndex { $0.name == "cd" && !$0.isInSubshell }
+    let firstChange = acting.firstIndex { ["cd", "pushd"].contains($0.name) && !$0.isInSubshell }
     return firstChange == acting.count - 1 ? acting.last : nil
-  }
-
-  /// The line for the output of an etch command. If its first program has a fallback, `cat |` stands for that command,
-  /// so that ``PipelineCheck`` sees a pipeline.
-  package var withSource: SystemLine {
-    guard let first = commands.first, !first.call.isEmpty, !Self.stateBuiltins.contains(first.name),
-      commands.dropFirst().first?.separator == "||",
-      let start = outline.tokens.first(where: { $0.kind != .separator })?.range, start == first.words[0].range
-    else { return self }
-    var bytes = Array(text.utf8)
-    bytes.insert(contentsOf: "command -p cat | ".utf8, at: start.lowerBound)
-    let piped = SystemLine(String(decoding: bytes, as: UTF8.self))
-    return piped.outline.pipelines.contains(where: \.hasFallback) ? piped : self
   }
 
   /// True if the line may set the variable, as in `f=1`, `for f in` or `read f`, but not in `echo f=$f`.
@@ -124,7 +111,7 @@ extension SystemCommand {
     redirections.filter { sign, target in
       switch sign.drop(while: { $0.isNumber || $0 == "&" }) {
       case ">", ">|": true
-      case ">&": Int(target.text) == nil && target.text != "-"  // Bash takes any other word for a file.
+      case ">&": Int(target.text) == nil && target.text != "-" && target.variables.isEmpty  // `>& FILE` in Bash.
       case ">>", "<>": !onlyReplaced
       default: false
       }

@@ -37,12 +37,11 @@ package struct SystemLineOutline: Sendable {
   private static let closings = [
     "(": ")", "{": "}", "if": "fi", "while": "done", "until": "done", "for": "done", "case": "esac",
   ]
-  private static let silentCommands: Set = ["true", "false", ":", "break", "continue", "return", "test", "[", "[["]
   private static let unsupportedKeywords: Set = ["function", "select", "coproc"]
 
   package let tokens: [SystemToken]
   package private(set) var commands: [SystemCommand] = []
-  /// Those with more than one stage.
+  /// Those with more than one stage, counting the command that feeds the line.
   package private(set) var pipelines: [Pipeline] = []
   /// The position of the last `|` outside all blocks.
   package private(set) var lastPipe: Int?
@@ -56,8 +55,11 @@ package struct SystemLineOutline: Sendable {
   private var level = Level()
   private var outerLevels: [Level] = []
   private var isInFirstList = true
+  private let isFed: Bool
 
-  package init(_ bytes: some Sequence<UInt8>) {
+  /// - Parameter isFed: true if the first program reads the output of an etch command.
+  package init(_ bytes: some Sequence<UInt8>, isFed: Bool = false) {
+    self.isFed = isFed
     let scanner = SystemLineScanner(bytes)
     tokens = scanner.tokens
     isComplete = scanner.isComplete
@@ -168,10 +170,7 @@ package struct SystemLineOutline: Sendable {
       endPipeline()
       // `|| exit` asks for the failure to count.
       guard next?.bareWord != "exit" else { break }
-      let fallback = tokens.dropFirst(index + 1).prefix { $0.kind != .separator }
-      let mayPrint =
-        !Self.silentCommands.contains(next?.programName ?? "")
-        && !fallback.contains { [">", ">>", ">&"].contains($0.text) }
+      let mayPrint = mayPrint(fallback: tokens[(index + 1)...])
       updateList { [commands, depth = level.command.substitutionDepth] pipeline in
         // In `v=$(A | B) || v=0`, the fallback replaces the output.
         let sharesOutput = commands[pipeline.stages[0].commands].last?.substitutionDepth == depth
@@ -184,6 +183,16 @@ package struct SystemLineOutline: Sendable {
       if sign == ";;" { level.skipsUpTo = ")" }
     }
     level.command.separator = sign
+  }
+
+  /// False if the rest of the list after `||` is `true`, or one command that only tests or writes elsewhere.
+  private func mayPrint(fallback: ArraySlice<SystemToken>) -> Bool {
+    let words = fallback.prefix { $0.kind != .separator }
+    let name = words.first?.programName ?? ""
+    if ["true", ":", "break", "continue"].contains(name) { return false }
+    let isSilent =
+      ["false", "return", "test", "[", "[["].contains(name) || words.contains { [">", ">>", ">&"].contains($0.text) }
+    return !isSilent || name == "{" || ["&&", "||"].contains(fallback.dropFirst(words.count).first?.text)
   }
 
   private mutating func open(_ token: SystemToken) {
@@ -222,7 +231,8 @@ package struct SystemLineOutline: Sendable {
     endStage()
     let stages = exchange(&level.earlierStages, with: [])
     let isNegated = exchange(&level.isNegated, with: false)
-    guard stages.count > 1 else { return }
+    let isFedProgram = isFed && stages.first?.commands == 0..<1 && commands[0].isProgram
+    guard stages.count > 1 || isFedProgram else { return }
     pipelines.append(Pipeline(stages: stages, isHandled: isNegated))
     for index in stages[0].commands.lowerBound..<commands.count { commands[index].isInSubshell = true }
   }

@@ -106,11 +106,24 @@ struct PipelineFailureTests {
     "An etch command is a stage of the pipeline that has a fallback",
     arguments: [
       ("grep -c x || echo 0", nil), ("(grep -c x || echo 0)", nil), ("grep x || echo none", "none"),
-      ("grep 8 || echo none", "80"),
+      ("grep 8 || echo none", "80"), ("false || cat", "80"), ("read v || echo $v", "80"),
+      ("grep -c x || { echo warning >&2; echo 0; }", nil), ("grep -c x || test -f absent || echo 0", nil),
     ])
   func fallback(programs: String, value: String?) async throws {
     let outcome = try await run("let v = get /app/port | \(programs)\nlet v")
     #expect(value.map { outcome.output == $0 + "\n" } ?? (outcome.status == 1), "\(outcome)")
+  }
+
+  @Test("A fallback doesn't keep a watch running")
+  func fallbackAfterWatch() async throws {
+    #expect(try await run("let v = watch /app/port --rev 1 | head -1 || echo none\nlet v").output == "PUT\n")
+  }
+
+  @Test("Bash's [[ is a predicate, if it runs")
+  func doubleBrackets() async throws {
+    let loop = "while read n; do test; [[ $? = 0 ]] && echo $n; done"
+    #expect(try await run("let v = !\(loop) <<< a | wc -l | tr -d ' '\nlet v").output == "0\n")
+    #expect(try await run("let v = !\(loop) < absent | wc -l").status == 1)
   }
 
   @Test("Nothing after && runs, also within parentheses")

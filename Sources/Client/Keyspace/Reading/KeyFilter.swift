@@ -9,7 +9,7 @@ package struct KeyFilter: Sendable {
   package var patterns: [KeyPattern]
   package var exclusions: [KeyPattern] = []
   /// Further keys to leave out.
-  package var spared: SparedKeys?
+  package var spared: SortedKeys?
   /// Called with each key that would have been selected without the exclusions.
   package var didExclude: (@Sendable (Data) -> Void)?
 

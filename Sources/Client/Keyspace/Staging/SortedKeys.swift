@@ -1,17 +1,25 @@
 import Essentials
 
 /// A set of keys in order. They are kept in short runs, so that an insertion moves few of them.
-struct SortedKeys: Sendable {
+package struct SortedKeys: Sendable {
   private static let runLengthMax = 512
   /// No run is empty.
   private var runs: [[Data]] = []
 
-  var isEmpty: Bool { runs.isEmpty }
-  var all: some Collection<Data> { runs.joined() }
+  package init(_ keys: [Data] = []) { for key in keys { insert(key) } }
+
+  package var isEmpty: Bool { runs.isEmpty }
+  package var all: some Collection<Data> { runs.joined() }
 
   subscript(range: KeyRange) -> [Data] { Array(slices(in: range).joined()) }
 
   func count(in range: KeyRange) -> Int { slices(in: range).reduce(0) { $0 + $1.count } }
+
+  package func first(in range: KeyRange) -> Data? {
+    guard !isEmpty else { return nil }
+    let (run, offset) = position(of: range.key)
+    return runs[run][offset...].first.flatMap { range.contains($0) ? $0 : nil }
+  }
 
   /// The keys in a range, without copying them.
   func slices(in range: KeyRange) -> [ArraySlice<Data>] {

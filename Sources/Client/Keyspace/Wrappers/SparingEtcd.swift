@@ -1,24 +1,5 @@
-import Essentials
 import EtcdAPI
 import SwiftProtobuf
-
-/// A set of keys that must not be changed.
-package struct SparedKeys: Sendable {
-  /// In ascending order.
-  package let keys: [Data]
-
-  package init(_ keys: [Data]) { self.keys = KeySet(keys: keys).sortedKeys }
-
-  package func first(in range: KeyRange) -> Data? {
-    var candidates = keys[...]
-    var end = keys.endIndex
-    while candidates.startIndex < end {
-      let middle = (candidates.startIndex + end) / 2
-      if keys[middle].lexicographicallyPrecedes(range.key) { candidates = keys[(middle + 1)...] } else { end = middle }
-    }
-    return candidates.first.flatMap { range.contains($0) ? $0 : nil }
-  }
-}
 
 /// Refuses the requests that could change a spared key.
 package struct SparingEtcd: EtcdWrapper {

@@ -86,15 +86,17 @@ extension Binder {
       }
       throw error
     }
-    for layer in sample.layers { try layer.checkIsRepeatable(for: name, at: body.words[0]) }
+    for layer in sample.layers {
+      try layer.checkIsRepeatable(for: name, expander?.variables ?? Variables(), at: body.words[0])
+    }
     return sample
   }
 }
 
 extension CommandTable.Parsed {
-  fileprivate func checkIsRepeatable(for name: String, at word: Word) throws(ShellError) {
+  fileprivate func checkIsRepeatable(for name: String, _ variables: Variables, at word: Word) throws(ShellError) {
     if let line = systemLine {
-      for file in line.replacedTargets where !file.text.hasPrefix("/dev/") {
+      for file in line.replacedTargets where !(file.path(with: variables) ?? file.text).hasPrefix("/dev/") {
         // `checkDestinations` compares the names that come from the item. It can't know what the line itself sets.
         let names = line.variableNames(in: file)
         if names.contains(name), !names.contains(where: line.sets), !line.source(of: file).hasPrefix(">(") { continue }

@@ -1,6 +1,7 @@
 import Documents
 import Essentials
 import GoText
+import Keyspace
 import ShellFlags
 import ShellInput
 import ShellLanguage
@@ -16,7 +17,7 @@ extension Invocation {
       let output = Console(sink: DiscardedOutput(errors: session.console), to: .redirection(isPlain: true))
       try await ItemList.$current.withValue(list) { try await runInner(on: output) }
       let listing = try list.take()
-      return (listing.items, ExcludedKeys(listing.excluded, beside: listing.items))
+      return (listing.items, listing.excludedKeys)
     }
     try checkFormatForFilter(isListing: list.isListing)
     let (result, trace) = try await ItemList.$current.withValue(list) {
@@ -43,7 +44,7 @@ extension Invocation {
         list.add(Item(bytes: bytes, kind: rows.contains(line) ? .row : .text, trace: trace.part(bytes), line: number))
       }
     }
-    return (try list.take().items, ExcludedKeys(listing.excluded, beside: listing.items))
+    return (try list.take().items, listing.excludedKeys)
   }
 
   /// Throws if the session's `-w` decides the items of a loop that acts. That flag is often meant only for the results,
@@ -84,6 +85,10 @@ extension Invocation {
 }
 
 extension ItemList.Contents {
+  fileprivate var excludedKeys: ExcludedKeys {
+    ExcludedKeys(excluded.map(\.data), beside: excluded.isEmpty ? [] : items.map { Data($0.bytes) })
+  }
+
   /// The listed names with their kinds. Throws if a filter could not have passed on one of them.
   fileprivate func namesForFilter() throws(ShellError) -> [[UInt8]: ItemKind] {
     for name in items.map(\.bytes) {

@@ -26,9 +26,9 @@ package final class RunningLoop: Sendable {
 
   /// The client for a command that may write. Commands with `--exclude` leave the keys out by themselves.
   func guarding(_ etcd: any Etcd) -> any Etcd {
-    if excluded.all.keys.isEmpty { return etcd }
+    if excluded.isEmpty { return etcd }
     return SparingEtcd(etcd) { [excluded] range in
-      guard let key = (range.isSingleKey ? excluded.withinItems : excluded.all).first(in: range) else { return nil }
+      guard let key = excluded.spared(by: range).first(in: range) else { return nil }
       return EtcdError(
         .failedPrecondition, "the command would change \(Quoting.quoted(key)), which the listing has excluded"
       )
@@ -54,27 +54,30 @@ package final class RunningLoop: Sendable {
 
 /// The keys that a loop's listing has left out because of `--exclude`.
 package struct ExcludedKeys: Sendable {
-  /// A selection that is built from an item spares all of them, and no range with one of them may be deleted.
-  private(set) var all: SparedKeys
-  /// Those in a listed directory, which no command of the loop may change. The others may be a source or a destination.
-  package private(set) var withinItems: SparedKeys
+  private let excluded: SortedKeys
+  private let listed: SortedKeys
+  private let withinListed: SortedKeys
 
-  init(_ keys: KeySet, beside listed: [Item]) {
-    all = SparedKeys(keys.map(\.data))
+  init(_ keys: [Data], beside names: [Data]) {
+    excluded = SortedKeys(keys)
+    listed = SortedKeys(names)
     // `rm -r` takes a listed key for a directory too.
-    let directories = keys.isEmpty ? [] : KeySet(keys: listed.map { DirectoryPath.prefix(of: Data($0.bytes)) })
-    withinItems = SparedKeys(
-      all.keys.filter { key in
+    let directories = KeySet(keys: names.map(DirectoryPath.prefix))
+    withinListed = SortedKeys(
+      keys.filter { key in
         key.indices.contains { key[$0] == DirectoryPath.separator && directories.contains(key[...$0]) }
       })
   }
 
+  package var isEmpty: Bool { excluded.isEmpty }
+
+  /// The keys that a selection must spare. One that covers a listed name stands for that item, as the prefix `/t/a` does
+  /// for `/t/a/`. Any other names its keys on purpose, such as a template or an archive beside the items.
+  func spared(by range: KeyRange) -> SortedKeys { listed.first(in: range) == nil ? withinListed : excluded }
+
   fileprivate func adding(_ other: ExcludedKeys?) -> ExcludedKeys {
-    guard let other else { return self }
-    var sum = self
-    (sum.all, sum.withinItems) = (
-      SparedKeys(all.keys + other.all.keys), SparedKeys(withinItems.keys + other.withinItems.keys)
-    )
-    return sum
+    guard let other, !other.isEmpty else { return self }
+    return isEmpty
+      ? other : ExcludedKeys(Array(excluded.all) + other.excluded.all, beside: Array(listed.all) + other.listed.all)
   }
 }

@@ -102,16 +102,15 @@ extension Invocation {
 
   /// Leaves out the keys as if `--exclude` had named them, if the command selects many keys for a write.
   fileprivate mutating func spare(_ excluded: ExcludedKeys) {
-    let keys = words.first?.itemParts.isEmpty == false ? excluded.all : excluded.withinItems
     guard command.effects.contains(.writesKeys) || selectsForWrite, let first = command.parameters.first,
       selectsMany || flags[Scope.directory] || first.isPrefix, first.isKey || first.kind == .directory,
-      command.flags.contains(where: { $0.name == Scope.exclusions.flag.name }),
-      keys.first(in: KeyRange(prefix: prefix(at: 0))) != nil
+      command.flags.contains(where: { $0.name == Scope.exclusions.flag.name })
     else { return }
+    let range = KeyRange(prefix: prefix(at: 0))
+    let keys = excluded.spared(by: range)
+    guard keys.first(in: range) != nil else { return }
     spared = keys
-    let example = quoted(excluded.withinItems.keys.first ?? keys.keys[0])
-    session.note(
-      Warning("the loop leaves out the keys that its listing has excluded, such as \(example)", repetition: .once))
+    session.note(Warning("the loop leaves out the keys that its listing has excluded", repetition: .once))
   }
 
   fileprivate func revisionFromFlag(at word: Word) async throws -> Int64 {

@@ -49,8 +49,7 @@ struct OutputPipe: Sendable {
   /// - Parameter invoke: runs the command, with its output on the console that it is given.
   func run(_ invoke: @escaping @Sendable (Console?) async throws -> Void) async throws {
     let variables = try session.programVariables(for: line)
-    let isStored = output?.result != nil
-    let check = PipelineCheck(isStored && kind == .pipe ? line.withSource : line, isStored: isStored)
+    let check = PipelineCheck(line, isStored: output?.result != nil, isFed: kind == .pipe)
     defer { check?.removeFiles() }
     session.console.flush()
     session.console.lendTerminal()

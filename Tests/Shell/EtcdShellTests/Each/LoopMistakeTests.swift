@@ -117,6 +117,7 @@ struct LoopMistakeTests {
       ("ls /t | each t put /progress $t", "/progress=/t/b/ \(plans)"),
       ("put /n 1\nls /t | each t get /n | sed s/^/1/ | put /n", "/n=111 \(plans)"),
       ("!printf 'x\\nx\\n' | each h cp /t/a/plan /$h", "\(plans) /x=free"),
+      ("let out = echo /dev/null\nkeys /t/ | each k get $k > $out", plans),
       ("ls /t/a$empty | each k del $k", "/t/b/plan=paid"),
       ("keys /t/ | each k get $k >> %/f\nput /all < %/f", "/all=freepaid \(plans)"),
       (
@@ -169,6 +170,8 @@ struct LoopMistakeTests {
     #expect(try await run("put /t/ 1\nls /t --exclude a | each k rm -r $k").keys == "/t/=1 /t/a/plan=free")
     let beside = try await run("put /t/ab 1\nls /t --exclude ab | cut -d/ -f3 | each k del --prefix /t/$k")
     #expect(beside.keys == "/t/ab=1")
+    let named = try await run("put /t/a-old/x 1\nls /t --exclude '*-old' | cut -d/ -f3 | each t del -r /t/$t-old")
+    #expect(named.keys == Self.plans)
     #expect(try await run("ls /t --exclude a | each t cp -r /t/a $t/copy").keys.contains("/t/b/copy/plan=free"))
     #expect(try await run("put /t/a/keep 1\nls /t --exclude keep | each k get -r $k").output.contains("/t/a/keep"))
   }
