@@ -81,13 +81,13 @@ _etch() {
     edit,*)
       if [[ $current == -* ]]; then _etch_words "--dry-run --yes $everywhere"; fi ;;
     cp,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --exclude --if-rev --dry-run --yes --recursive --exclude-optional --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --exclude --exclude-optional --if-rev --dry-run --yes --recursive --rev $everywhere"; fi ;;
     mv,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --exclude --if-rev --dry-run --yes --recursive --exclude-optional $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --exclude --exclude-optional --if-rev --dry-run --yes --recursive $everywhere"; fi ;;
     export,*)
       if [[ $current == -* ]]; then _etch_words "--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --exclude --exclude-optional --rev $everywhere"; else _etch_paths -f; fi ;;
     import,*)
-      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --into --strip --exclude --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --exclude-optional $everywhere"; else _etch_paths -f; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --into --strip --exclude --exclude-optional --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage $everywhere"; else _etch_paths -f; fi ;;
     browse,*)
       if [[ $current == -* ]]; then _etch_words "--rev $everywhere"; fi ;;
     ls,*)
@@ -95,7 +95,7 @@ _etch() {
     tree,*)
       if [[ $current == -* ]]; then _etch_words "--depth --prefix --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     find,*)
-      if [[ $current == -* ]]; then _etch_words "--ignore-case --prefix --exclude --recursive --exclude-optional --rev $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--ignore-case --prefix --exclude --exclude-optional --recursive --rev $everywhere"; fi ;;
     keys,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     grep,*)

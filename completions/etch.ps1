@@ -41,14 +41,14 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'txn' { '--interactive --dry-run --yes --rev' }
       'assert' { '--within --fails --fails-with --rev' }
       'edit' { '--dry-run --yes' }
-      'cp' { '--prefix --exclude --if-rev --dry-run --yes --recursive --exclude-optional --rev' }
-      'mv' { '--prefix --exclude --if-rev --dry-run --yes --recursive --exclude-optional' }
+      'cp' { '--prefix --exclude --exclude-optional --if-rev --dry-run --yes --recursive --rev' }
+      'mv' { '--prefix --exclude --exclude-optional --if-rev --dry-run --yes --recursive' }
       'export' { '--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --exclude --exclude-optional --rev' }
-      'import' { '--dry-run --yes --into --strip --exclude --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --exclude-optional' }
+      'import' { '--dry-run --yes --into --strip --exclude --exclude-optional --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage' }
       'browse' { '--rev' }
       'ls' { '--recursive --long --prefix --exclude --exclude-optional --rev' }
       'tree' { '--depth --prefix --recursive --exclude --exclude-optional --rev' }
-      'find' { '--ignore-case --prefix --exclude --recursive --exclude-optional --rev' }
+      'find' { '--ignore-case --prefix --exclude --exclude-optional --recursive --rev' }
       'keys' { '--prefix --recursive --exclude --exclude-optional --rev' }
       'grep' { '--ignore-case --regexp --extended-regexp --fixed-strings --word-regexp --keys-only --files-with-matches --max-count --invert-match --files-without-match --count --quiet --only-matching --line-number --no-filename --after-context --before-context --context-lines --prefix --recursive --exclude --exclude-optional --rev' }
       'du' { '--count-only --sort --prefix --recursive --exclude --exclude-optional --rev' }
