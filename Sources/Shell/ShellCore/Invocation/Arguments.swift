@@ -22,7 +22,9 @@ extension Arguments {
 
   // MARK: Flags
 
-  package var hasExclusions: Bool { flags.isGiven(Scope.exclusions) || flags.isGiven(Scope.optionalExclusions) }
+  package var hasExclusions: Bool {
+    !flags.isEmpty && (flags.isGiven(Scope.exclusions) || flags.isGiven(Scope.optionalExclusions))
+  }
 
   /// The flag's value, or its default when it was not given.
   package subscript<Value>(flag: TypedFlag<Value>) -> Value { given(flag) ?? flag.fallback }
