@@ -40,7 +40,7 @@ package struct ScriptRunner {
     self.isSourced = isSourced
     echoes = session.settings.echoes
     // A batch would bypass the guard for the keys that a loop has excluded.
-    isBatched = session.settings.writes == .batched && RunningLoop.current?.excluded.isEmpty != false
+    isBatched = session.settings.writes == .batched && RunningLoop.current?.hasExclusions != true
   }
 
   private struct Outcome {

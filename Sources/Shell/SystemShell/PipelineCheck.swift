@@ -66,6 +66,7 @@ package struct PipelineCheck: Sendable {
 
   package private(set) var text = ""
   private let directory: String?
+  private let inBash: Bool
   private let isStored: Bool
   private let isJob: Bool
   private var files: [String] = []
@@ -81,7 +82,7 @@ package struct PipelineCheck: Sendable {
   ///   - isStored: true if `let` or `put` stores the output, or `each` takes its items from it.
   ///   - isJob: true if etch waits for the line, although it ends in `&`.
   ///   - isFed: true if the first program reads the output of an etch command.
-  package init?(_ line: SystemLine, isStored: Bool, isJob: Bool = false, isFed: Bool = false) {
+  package init?(_ line: SystemLine, inBash: Bool, isStored: Bool, isJob: Bool = false, isFed: Bool = false) {
     let outline = isFed && isStored ? SystemLineOutline(line.text.utf8, isFed: true) : line.outline
     let isAwaited = isJob || outline.waitsForBackground
     let pipelines = outline.pipelines.filter { pipeline in
@@ -92,6 +93,7 @@ package struct PipelineCheck: Sendable {
       return needsCheck && !listsJobs && (isAwaited || !pipeline.isInBackground)
     }
     guard outline.isReliable, !pipelines.isEmpty else { return nil }
+    self.inBash = inBash
     self.isStored = isStored
     self.isJob = isJob
     directory = UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")
@@ -151,7 +153,8 @@ package struct PipelineCheck: Sendable {
   private mutating func ask(_ predicates: [SystemCommand], writingTo file: String) -> String {
     for predicate in predicates {
       guard let name = predicate.call.first?.range else { continue }
-      if predicate.name == "[[" {  // A function can't run this keyword, so note that it has begun.
+      // A function can't run this keyword, so note that it has begun. dash would run the text after the `||`.
+      if predicate.name == "[[", inBash {
         predicatePrefixes[name.upperBound, default: ""] += " \"$(etch_note \(file) 1)\" || "
       } else {
         // The substitution runs before the redirections, and replaces the answer of an earlier predicate.

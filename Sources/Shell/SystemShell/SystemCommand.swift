@@ -41,7 +41,9 @@ package struct SystemCommand: Sendable {
   }
 
   /// False for an assignment or a builtin that must not be moved into a subshell.
-  var isProgram: Bool { !call.isEmpty && !SystemLine.stateBuiltins.contains(name) && name != "exec" && name != "exit" }
+  var isProgram: Bool {
+    !SystemLine.stateBuiltins.contains(name) && !["", "exec", "exit", "mapfile", "printf", "readarray"].contains(name)
+  }
 
   package var isPredicate: Bool { Self.predicates.contains(decidingName) }
 

@@ -111,7 +111,8 @@ extension SystemCommand {
     redirections.filter { sign, target in
       switch sign.drop(while: { $0.isNumber || $0 == "&" }) {
       case ">", ">|": true
-      case ">&": Int(target.text) == nil && target.text != "-" && target.variables.isEmpty  // `>& FILE` in Bash.
+      // Bash takes any word but a descriptor for a file. A lone variable usually holds a descriptor.
+      case ">&": Int(target.text) == nil && target.text != "-" && target.variables.first?.range != target.bytes.indices
       case ">>", "<>": !onlyReplaced
       default: false
       }

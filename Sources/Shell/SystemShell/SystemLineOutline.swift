@@ -185,14 +185,26 @@ package struct SystemLineOutline: Sendable {
     level.command.separator = sign
   }
 
-  /// False if the rest of the list after `||` is `true`, or one command that only tests or writes elsewhere.
+  /// False if the rest of the list after `||` begins with `true`, fails the line, or only tests and writes elsewhere.
   private func mayPrint(fallback: ArraySlice<SystemToken>) -> Bool {
-    let words = fallback.prefix { $0.kind != .separator }
-    let name = words.first?.programName ?? ""
-    if ["true", ":", "break", "continue"].contains(name) { return false }
-    let isSilent =
-      ["false", "return", "test", "[", "[["].contains(name) || words.contains { [">", ">>", ">&"].contains($0.text) }
-    return !isSilent || name == "{" || ["&&", "||"].contains(fallback.dropFirst(words.count).first?.text)
+    var depth = 0
+    let list = fallback.prefix { token in
+      if token.isBare, token.kind == .word || token.kind == .separator {
+        depth += ["{": 1, "(": 1, "}": -1, ")": -1][token.text] ?? 0
+      }
+      return depth > 0 || (depth == 0 && (token.kind != .separator || ["&&", "||", ")"].contains(token.text)))
+    }
+    let commands = list.split { $0.kind == .separator || $0.bareWord == "{" || $0.bareWord == "}" }.map {
+      $0.map(\.programName)
+    }
+    if ["true", ":"].contains(commands.first?[0]) || commands.contains(where: { $0[0] == "exit" && $0.last != "0" }) {
+      return false
+    }
+    return commands.contains { words in
+      let onlyTests =
+        ["false", "break", "continue", "return", "test", "[", "[["].contains(words[0]) || words.last == "]]"
+      return !onlyTests && !words.contains(where: [">", ">>", ">&"].contains)
+    }
   }
 
   private mutating func open(_ token: SystemToken) {
@@ -231,7 +243,8 @@ package struct SystemLineOutline: Sendable {
     endStage()
     let stages = exchange(&level.earlierStages, with: [])
     let isNegated = exchange(&level.isNegated, with: false)
-    let isFedProgram = isFed && stages.first?.commands == 0..<1 && commands[0].isProgram
+    let own = isFed && stages.first?.commands.lowerBound == 0 ? commands.filter { $0.substitutionDepth == 0 } : []
+    let isFedProgram = own.count == 1 && own[0].isProgram
     guard stages.count > 1 || isFedProgram else { return }
     pipelines.append(Pipeline(stages: stages, isHandled: isNegated))
     for index in stages[0].commands.lowerBound..<commands.count { commands[index].isInSubshell = true }

@@ -107,11 +107,19 @@ struct PipelineFailureTests {
     arguments: [
       ("grep -c x || echo 0", nil), ("(grep -c x || echo 0)", nil), ("grep x || echo none", "none"),
       ("grep 8 || echo none", "80"), ("false || cat", "80"), ("read v || echo $v", "80"),
+      (#"grep -c "$(date)" || echo 0"#, nil),
+      ("grep -c x || { echo warning >&2; }", "0"), ("grep -c x || [ $? = 1 ] || exit 2", "0"),
+      ("grep -c x || [[ $? = 0 || $? = 1 ]]", "0"),
       ("grep -c x || { echo warning >&2; echo 0; }", nil), ("grep -c x || test -f absent || echo 0", nil),
     ])
   func fallback(programs: String, value: String?) async throws {
     let outcome = try await run("let v = get /app/port | \(programs)\nlet v")
     #expect(value.map { outcome.output == $0 + "\n" } ?? (outcome.status == 1), "\(outcome)")
+  }
+
+  @Test("A fallback that fails the line keeps its status")
+  func abort() async throws {
+    #expect(try await run("let v = get /app/port | grep -c x || { echo missing; exit 3; }").status == 3)
   }
 
   @Test("A fallback doesn't keep a watch running")
@@ -164,6 +172,7 @@ struct PipelineFailureTests {
       stored.map { line, fails in "\(fails ? "assert --fails " : "")let v = !\(line)" }
       + Self.succeeding.map { "let v = !\($0)\nput /v $v\nassert value(/v) = '\($1)'" }
       + Self.failingIfStored.map { "!\($0)" } + ["!test -z \"${BASH_VERSION-}\""]
+      + ["assert --fails !f=touch; [[ $f = ran ]] 2>/dev/null | cat; test -f ran"]
     let folder = TemporaryFolder()
     // These two are refused as misuse, which `assert --fails` doesn't accept.
     try folder.write(lines.filter { !$0.contains(/fails .*(& true|\\a`)/) }.joined(separator: "\n") + "\n", to: "lines")

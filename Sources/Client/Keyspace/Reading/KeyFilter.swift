@@ -9,20 +9,24 @@ package struct KeyFilter: Sendable {
   package var patterns: [KeyPattern]
   package var exclusions: [KeyPattern] = []
   /// Further keys to leave out.
-  package var spared: SortedKeys?
+  package var spared: [SortedKeys] = []
   /// Called with each key that would have been selected without the exclusions.
   package var didExclude: (@Sendable (Data) -> Void)?
 
   package init(patterns: [KeyPattern] = []) { self.patterns = patterns }
 
-  package var isEmpty: Bool { patterns.isEmpty && exclusions.isEmpty && spared == nil }
+  package var isEmpty: Bool { patterns.isEmpty && exclusions.isEmpty && spared.isEmpty }
 
   /// The key, or its directory, that a pattern matches.
   package func match(in key: Data) -> Data? { patterns.lazy.compactMap { $0.match(in: key) }.first }
 
   package func contains(_ key: Data) -> Bool {
     guard patterns.isEmpty || match(in: key) != nil else { return false }
-    if exclusions.allSatisfy({ $0.match(in: key) == nil }), spared?.first(in: KeyRange(key: key)) == nil { return true }
+    if exclusions.allSatisfy({ $0.match(in: key) == nil }),
+      spared.allSatisfy({ $0.first(in: KeyRange(key: key)) == nil })
+    {
+      return true
+    }
     didExclude?(key)
     return false
   }

@@ -9,7 +9,7 @@ package struct SortedKeys: Sendable {
   package init(_ keys: [Data] = []) { for key in keys { insert(key) } }
 
   package var isEmpty: Bool { runs.isEmpty }
-  package var all: some Collection<Data> { runs.joined() }
+  var all: some Collection<Data> { runs.joined() }
 
   subscript(range: KeyRange) -> [Data] { Array(slices(in: range).joined()) }
 

@@ -8,8 +8,7 @@ import Synchronization
 package final class RunningLoop: Sendable {
   @TaskLocal package static var current: RunningLoop?
 
-  /// Includes those of outer loops.
-  package let excluded: ExcludedKeys
+  private let excluded: ExcludedKeys
   /// True if the loop's command is `source`.
   let runsFile: Bool
   private let outer = current
@@ -20,15 +19,22 @@ package final class RunningLoop: Sendable {
 
   package init(_ loop: Loop, excluded: ExcludedKeys) {
     self.loop = loop
-    self.excluded = excluded.adding(outer?.excluded)
+    self.excluded = excluded
     runsFile = loop.sample.layers.contains { $0.effects.contains([.runsLines, .readsFiles]) }
+  }
+
+  package var hasExclusions: Bool { !excluded.isEmpty || outer?.hasExclusions == true }
+
+  /// The sets of keys that this loop and the outer ones keep out of a selection; only those with a key in the range.
+  func spared(by range: KeyRange) -> [SortedKeys] {
+    [excluded.spared(by: range)].filter { $0.first(in: range) != nil } + (outer?.spared(by: range) ?? [])
   }
 
   /// The client for a command that may write. Commands with `--exclude` leave the keys out by themselves.
   func guarding(_ etcd: any Etcd) -> any Etcd {
-    if excluded.isEmpty { return etcd }
-    return SparingEtcd(etcd) { [excluded] range in
-      guard let key = excluded.spared(by: range).first(in: range) else { return nil }
+    guard hasExclusions else { return etcd }
+    return SparingEtcd(etcd) { [self] range in
+      guard let key = spared(by: range).first?.first(in: range) else { return nil }
       return EtcdError(
         .failedPrecondition, "the command would change \(Quoting.quoted(key)), which the listing has excluded"
       )
@@ -69,15 +75,12 @@ package struct ExcludedKeys: Sendable {
       })
   }
 
-  package var isEmpty: Bool { excluded.isEmpty }
+  fileprivate var isEmpty: Bool { excluded.isEmpty }
 
   /// The keys that a selection must spare. One that covers a listed name stands for that item, as the prefix `/t/a` does
-  /// for `/t/a/`. Any other names its keys on purpose, such as a template or an archive beside the items.
-  func spared(by range: KeyRange) -> SortedKeys { listed.first(in: range) == nil ? withinListed : excluded }
-
-  fileprivate func adding(_ other: ExcludedKeys?) -> ExcludedKeys {
-    guard let other, !other.isEmpty else { return self }
-    return isEmpty
-      ? other : ExcludedKeys(Array(excluded.all) + other.excluded.all, beside: Array(listed.all) + other.listed.all)
+  /// for `/t/a/`. Any other names its keys on purpose, such as an archive beside the items. A source such as `du` or a
+  /// plain `grep` lists no names, so any range may stand for an item.
+  fileprivate func spared(by range: KeyRange) -> SortedKeys {
+    (listed.isEmpty && !range.isSingleKey) || listed.first(in: range) != nil ? excluded : withinListed
   }
 }

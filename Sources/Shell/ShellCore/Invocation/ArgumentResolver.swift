@@ -38,7 +38,7 @@ struct ArgumentResolver: Sendable {
     }
     if typed.mayHavePatterns { invocation = try await invocation.resolvingTypedKeys(isNested: isNested) }
     invocation = resolvingDirectories(in: invocation)
-    if let loop = RunningLoop.current, !isNested { invocation.spare(loop.excluded) }
+    if let loop = RunningLoop.current, !isNested { invocation.spareExcludedKeys(of: loop) }
     return invocation
   }
 
@@ -100,16 +100,15 @@ extension Invocation {
     return 0..<wordsBeforeDashes
   }
 
-  /// Leaves out the keys as if `--exclude` had named them, if the command selects many keys for a write.
-  fileprivate mutating func spare(_ excluded: ExcludedKeys) {
-    guard command.effects.contains(.writesKeys) || selectsForWrite, let first = command.parameters.first,
+  /// Leaves out the keys as if `--exclude` had named them, if a variable selects many keys for a write.
+  fileprivate mutating func spareExcludedKeys(of loop: RunningLoop) {
+    guard loop.hasExclusions, command.effects.contains(.writesKeys) || selectsForWrite,
+      words.first?.valueParts.isEmpty == false, let first = command.parameters.first,
       selectsMany || flags[Scope.directory] || first.isPrefix, first.isKey || first.kind == .directory,
       command.flags.contains(where: { $0.name == Scope.exclusions.flag.name })
     else { return }
-    let range = KeyRange(prefix: prefix(at: 0))
-    let keys = excluded.spared(by: range)
-    guard keys.first(in: range) != nil else { return }
-    spared = keys
+    spared = loop.spared(by: KeyRange(prefix: prefix(at: 0)))
+    if spared.isEmpty { return }
     session.note(Warning("the loop leaves out the keys that its listing has excluded", repetition: .once))
   }
 

@@ -34,7 +34,7 @@ package struct Invocation: Arguments, Sendable {
   var patterns: [Int: KeyFilter] = [:]
   var exclusions: Exclusions?
   /// The keys that the listing of a surrounding loop has excluded, if the command selects any of them for a write.
-  var spared: SortedKeys?
+  var spared: [SortedKeys] = []
   /// True if the check for a mistyped first key is postponed until that key turns out to be missing.
   var isFirstNameUnchecked = false
   private let release = ServerRelease()

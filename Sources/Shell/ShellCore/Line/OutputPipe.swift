@@ -49,7 +49,8 @@ struct OutputPipe: Sendable {
   /// - Parameter invoke: runs the command, with its output on the console that it is given.
   func run(_ invoke: @escaping @Sendable (Console?) async throws -> Void) async throws {
     let variables = try session.programVariables(for: line)
-    let check = PipelineCheck(line, isStored: output?.result != nil, isFed: kind == .pipe)
+    let check = PipelineCheck(
+      line, inBash: SystemLine.runsInBash, isStored: output?.result != nil, isFed: kind == .pipe)
     defer { check?.removeFiles() }
     session.console.flush()
     session.console.lendTerminal()

@@ -46,7 +46,7 @@ extension Session {
       return ExitStatus.success
     }
     let variables = try programVariables(for: line)
-    let check = PipelineCheck(line, isStored: output?.result != nil)
+    let check = PipelineCheck(line, inBash: SystemLine.runsInBash, isStored: output?.result != nil)
     defer { check?.removeFiles() }
     console.lendTerminal()
     defer { console.takeTerminalBack() }
@@ -61,7 +61,7 @@ extension Session {
 
   private func startInBackground(_ line: SystemLine) throws(ShellError) {
     let variables = try programVariables(for: line)
-    let check = PipelineCheck(line, isStored: false, isJob: true)
+    let check = PipelineCheck(line, inBash: SystemLine.runsInBash, isStored: false, isJob: true)
     // The wrapping shell waits for the program in order to report its status. It ignores Ctrl-C, because etch stops it,
     // and closes its own output, so that only the program can keep etch's output open.
     let text = "trap '' INT; \(check?.text ?? line.text)\nexec >/dev/null 2>&1; wait $!"

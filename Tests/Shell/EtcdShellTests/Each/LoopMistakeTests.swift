@@ -157,6 +157,7 @@ struct LoopMistakeTests {
       ("ls /t %e | each k rm -r $k", 0), ("ls /t %e | cut -d/ -f3 | each k del -r /t/$k", 0),
       ("ls /t %e | each k txn del -r $k", 1), ("ls /t %e | each k put $k/keep 2", 1),
       ("ls /t %e | each k source %/f", 1), ("keys /t/ %e | cut -d/ -f3 | each k rm -r /t/$k", 0),
+      ("grep free /t %e | cut -d/ -f1-3 | each k rm -r $k", 0), ("ls /t %e | each k del -r /t", 1),
       ("keys /t/ %e | cut -d/ -f3 | each k txn del -r /t/$k", 1),
     ], [WriteMode.direct, .batched])
   func excluded(test: (line: String, status: Int32), writes: WriteMode) async throws {
@@ -241,7 +242,7 @@ struct LoopMistakeTests {
   @Test(
     "--run-let runs checks, and nothing that may act",
     arguments: [
-      ("grep -q paid", 1), ("grep -q paid > %/f", 0), ("sh -c false", 0), ("grep paid >& %/f", 0),
+      ("grep -q paid", 1), ("grep -q paid > %/f", 0), ("sh -c false", 0), ("grep paid >& %/f$empty", 0),
       ("sort -o %/absent/f", 0),
       ("grep free && sh -c false", 0),
     ])
