@@ -112,7 +112,9 @@ extension SystemCommand {
       switch sign.drop(while: { $0.isNumber || $0 == "&" }) {
       case ">", ">|": true
       // Bash takes any word but a descriptor for a file. A lone variable usually holds a descriptor.
-      case ">&": Int(target.text) == nil && target.text != "-" && target.variables.first?.range != target.bytes.indices
+      case ">&":
+        Int(target.text) == nil && target.text != "-"
+          && !(target.text.hasPrefix("$") && !target.text.contains(where: "/.".contains))
       case ">>", "<>": !onlyReplaced
       default: false
       }

@@ -122,7 +122,9 @@ package struct SystemLineOutline: Sendable {
   private mutating func skip(_ token: SystemToken) {
     if level.opening == "case", level.skipsUpTo == ")", token.bareWord == "esac" { return close(token, matches: true) }
     if level.skipsUpTo == "]]" { extendStage(over: token) }
-    if token.isBare, token.text == level.skipsUpTo { level.skipsUpTo = nil }
+    guard token.isBare, token.text == level.skipsUpTo else { return }
+    if level.skipsUpTo != "]]" { level.stage = nil }  // A substitution in the header is no part of the first stage.
+    level.skipsUpTo = nil
   }
 
   /// Returns false for any other word.
@@ -185,25 +187,27 @@ package struct SystemLineOutline: Sendable {
     level.command.separator = sign
   }
 
-  /// False if the rest of the list after `||` begins with `true`, fails the line, or only tests and writes elsewhere.
+  /// False if the rest of the list after `||` begins with `true`, always fails the line, or only tests and writes
+  /// elsewhere.
   private func mayPrint(fallback: ArraySlice<SystemToken>) -> Bool {
     var depth = 0
     let list = fallback.prefix { token in
-      if token.isBare, token.kind == .word || token.kind == .separator {
-        depth += ["{": 1, "(": 1, "}": -1, ")": -1][token.text] ?? 0
+      if token.kind == .substitutionStart || (token.isBare && ["{", "("].contains(token.text)) {
+        depth += 1
+      } else if token.kind == .substitutionEnd || (token.isBare && ["}", ")"].contains(token.text)) {
+        depth -= 1
       }
       return depth > 0 || (depth == 0 && (token.kind != .separator || ["&&", "||", ")"].contains(token.text)))
     }
-    let commands = list.split { $0.kind == .separator || $0.bareWord == "{" || $0.bareWord == "}" }.map {
-      $0.map(\.programName)
-    }
-    if ["true", ":"].contains(commands.first?[0]) || commands.contains(where: { $0[0] == "exit" && $0.last != "0" }) {
-      return false
-    }
+    let commands = list.split { $0.kind == .separator || $0.bareWord == "{" || $0.bareWord == "}" }
+      .map { $0.map(\.programName) }
+    guard let first = commands.first, let last = commands.last else { return false }
+    let aborts =
+      last[0] == "exit" && last.count > 1 && last[1] != "0" && !list.contains { ["&&", "||"].contains($0.text) }
+    if aborts || ["true", ":", "break", "continue"].contains(first[0]) { return false }
     return commands.contains { words in
-      let onlyTests =
-        ["false", "break", "continue", "return", "test", "[", "[["].contains(words[0]) || words.last == "]]"
-      return !onlyTests && !words.contains(where: [">", ">>", ">&"].contains)
+      let onlyTests = ["false", "exit", "return", "test", "[", "[["].contains(words[0]) || words.last == "]]"
+      return !onlyTests && !words.contains(where: [">", ">>", ">&", "1>", "1>&"].contains)
     }
   }
 

@@ -60,6 +60,7 @@ struct PipelineFailureTests {
     ("(echo a; false) | cat || true", "a"), ("v=$(false | wc -l) || v=none; echo $v", "none"),
     ("echo a | grep -c b || [ $? = 1 ]", "0"), ("echo a | grep -c b || echo none >&2", "0"),
     ("(echo a | grep -c b || true) && true || echo none", "0"), ("(! test a) | wc -l | tr -d ' '", "0"),
+    ("for w in $(echo a); do echo $w | tr a b; done", "b"), ("case $(echo a) in a) echo a | tr a b;; esac", "b"),
     ("echo abc | cat || echo none", "abc"), ("echo a | (exit 7) || echo $?", "7"),
     ("(yes | cat || echo none >&2) | head -1", "y"),
   ]
@@ -109,7 +110,8 @@ struct PipelineFailureTests {
       ("grep 8 || echo none", "80"), ("false || cat", "80"), ("read v || echo $v", "80"),
       (#"grep -c "$(date)" || echo 0"#, nil),
       ("grep -c x || { echo warning >&2; }", "0"), ("grep -c x || [ $? = 1 ] || exit 2", "0"),
-      ("grep -c x || [[ $? = 0 || $? = 1 ]]", "0"),
+      ("grep -c x || [[ $? = 0 || $? = 1 ]]", "0"), ("grep -c x || echo 0 || exit 1", nil),
+      ("for w in $(cat); do test -f $w || echo $w; done", "80"),
       ("grep -c x || { echo warning >&2; echo 0; }", nil), ("grep -c x || test -f absent || echo 0", nil),
     ])
   func fallback(programs: String, value: String?) async throws {

@@ -13,7 +13,7 @@ package struct SortedKeys: Sendable {
 
   subscript(range: KeyRange) -> [Data] { Array(slices(in: range).joined()) }
 
-  func count(in range: KeyRange) -> Int { slices(in: range).reduce(0) { $0 + $1.count } }
+  package func count(in range: KeyRange) -> Int { slices(in: range).reduce(0) { $0 + $1.count } }
 
   package func first(in range: KeyRange) -> Data? {
     guard !isEmpty else { return nil }

@@ -158,6 +158,8 @@ struct LoopMistakeTests {
       ("ls /t %e | each k txn del -r $k", 1), ("ls /t %e | each k put $k/keep 2", 1),
       ("ls /t %e | each k source %/f", 1), ("keys /t/ %e | cut -d/ -f3 | each k rm -r /t/$k", 0),
       ("grep free /t %e | cut -d/ -f1-3 | each k rm -r $k", 0), ("ls /t %e | each k del -r /t", 1),
+      ("ls /t %e | each k del --prefix $k/kee", 128),
+      ("!printf 'cd $k\\nrm -r .\\n' > %/g\nls /t %e | each k source %/g", 0),
       ("keys /t/ %e | cut -d/ -f3 | each k txn del -r /t/$k", 1),
     ], [WriteMode.direct, .batched])
   func excluded(test: (line: String, status: Int32), writes: WriteMode) async throws {
