@@ -114,7 +114,7 @@ extension SystemCommand {
       // Bash takes any word but a descriptor for a file. A lone variable usually holds a descriptor.
       case ">&":
         Int(target.text) == nil && target.text != "-"
-          && !(target.text.hasPrefix("$") && !target.text.contains(where: "/.".contains))
+          && target.text.wholeMatch(of: /\$(\w+|\{[^}]*\})/) == nil
       case ">>", "<>": !onlyReplaced
       default: false
       }

@@ -200,13 +200,15 @@ package struct SystemLineOutline: Sendable {
       return depth > 0 || (depth == 0 && (token.kind != .separator || ["&&", "||", ")"].contains(token.text)))
     }
     let commands = list.split { $0.kind == .separator || $0.bareWord == "{" || $0.bareWord == "}" }
-      .map { $0.map(\.programName) }
+      .map { $0.drop { $0.assignedName != nil }.map(\.programName) }.filter { !$0.isEmpty }
     guard let first = commands.first, let last = commands.last else { return false }
     let aborts =
-      last[0] == "exit" && last.count > 1 && last[1] != "0" && !list.contains { ["&&", "||"].contains($0.text) }
+      last[0] == "exit" && (last.last.flatMap { Int($0) } ?? 0) != 0
+      && !list.contains { ["&&", "||"].contains($0.text) }
     if aborts || ["true", ":", "break", "continue"].contains(first[0]) { return false }
     return commands.contains { words in
-      let onlyTests = ["false", "exit", "return", "test", "[", "[["].contains(words[0]) || words.last == "]]"
+      let onlyTests =
+        ["false", "exit", "break", "continue", "return", "test", "[", "[["].contains(words[0]) || words.last == "]]"
       return !onlyTests && !words.contains(where: [">", ">>", ">&", "1>", "1>&"].contains)
     }
   }

@@ -111,6 +111,7 @@ struct PipelineFailureTests {
       (#"grep -c "$(date)" || echo 0"#, nil),
       ("grep -c x || { echo warning >&2; }", "0"), ("grep -c x || [ $? = 1 ] || exit 2", "0"),
       ("grep -c x || [[ $? = 0 || $? = 1 ]]", "0"), ("grep -c x || echo 0 || exit 1", nil),
+      ("grep -c x || { s=$?; [ $s = 1 ] || exit $s; }", "0"),
       ("for w in $(cat); do test -f $w || echo $w; done", "80"),
       ("grep -c x || { echo warning >&2; echo 0; }", nil), ("grep -c x || test -f absent || echo 0", nil),
     ])
@@ -149,7 +150,8 @@ struct PipelineFailureTests {
       export TMPDIR=/nonexistent
       for p in yes '(yes; exit 1)' false; do etch --nodes 1 -c "!$p | head -1" 2>/dev/null; echo $?; done
       """#)
-    #expect(output.text == "y\n0\ny\n0\n\n1\n", "\(output)")
+    // The check writes an empty line into the failed pipeline, which may end before head prints it.
+    #expect(output.text.split(separator: "\n") == ["y", "0", "y", "0", "1"], "\(output)")
   }
 
   @Test("The check leaves a line's jobs alone, and works if SIGUSR1 is ignored")

@@ -11,13 +11,16 @@ package final class RunningLoop: Sendable {
   private let excluded: ExcludedKeys
   /// True if the loop's command is `source`.
   let runsFile: Bool
+  /// The session's directory when the loop began.
+  let directory: [UInt8]
   private let outer = current
   private let loop: Loop
   private let item = Mutex(Item.placeholder)
   /// The item that has written each key or file.
   private let writers = Mutex<[Destination: [UInt8]]>([:])
 
-  package init(_ loop: Loop, excluded: ExcludedKeys) {
+  package init(_ loop: Loop, excluded: ExcludedKeys, in directory: [UInt8]) {
+    self.directory = directory
     self.loop = loop
     self.excluded = excluded
     runsFile = loop.sample.layers.contains { $0.effects.contains([.runsLines, .readsFiles]) }
@@ -28,6 +31,10 @@ package final class RunningLoop: Sendable {
   /// The sets of keys that this loop and the outer ones keep out of a selection; only those with a key in the range.
   func spared(by range: KeyRange) -> [SortedKeys] {
     [excluded.spared(by: range)].filter { $0.first(in: range) != nil } + (outer?.spared(by: range) ?? [])
+  }
+
+  func listsName(in range: KeyRange) -> Bool {
+    excluded.listed.first(in: range) != nil || outer?.listsName(in: range) == true
   }
 
   /// The client for a command that may write. Commands with `--exclude` leave the keys out by themselves.
@@ -61,7 +68,7 @@ package final class RunningLoop: Sendable {
 /// The keys that a loop's listing has left out because of `--exclude`.
 package struct ExcludedKeys: Sendable {
   private let excluded: SortedKeys
-  private let listed: SortedKeys
+  fileprivate let listed: SortedKeys
   private let withinListed: SortedKeys
 
   init(_ keys: [Data], beside names: [Data]) {

@@ -100,27 +100,6 @@ extension Invocation {
     return 0..<wordsBeforeDashes
   }
 
-  /// Leaves out the keys as if `--exclude` had named them, if a variable or `cd` selects many keys for a write. Throws
-  /// if no other key is left, because an empty result would pass for the keys that were named.
-  fileprivate mutating func spareExcludedKeys(of loop: RunningLoop) async throws {
-    guard loop.hasExclusions, command.effects.contains(.writesKeys) || selectsForWrite,
-      words.first?.valueParts.isEmpty == false || !viewpoint.directory.isEmpty, let first = command.parameters.first,
-      selectsMany || flags[Scope.directory] || first.isPrefix, first.isKey || first.kind == .directory,
-      command.flags.contains(where: { $0.name == Scope.exclusions.flag.name })
-    else { return }
-    let range = KeyRange(prefix: prefix(at: 0))
-    spared = loop.spared(by: range)
-    if spared.isEmpty { return }
-    let count = try await etcd.range(RangeRequest(range, at: viewpoint.revision) { $0.countOnly = true }).count
-    if spared.contains(where: { $0.count(in: range) >= count }) {
-      throw ShellError.badArguments(
-        "the loop's listing has excluded every key in \(quoted(range.key))",
-        remedy: "to use these keys, select the items with a filter such as `| grep -v` instead of --exclude",
-        at: words.first)
-    }
-    session.note(Warning("the loop leaves out the keys that its listing has excluded", repetition: .once))
-  }
-
   fileprivate func revisionFromFlag(at word: Word) async throws -> Int64 {
     let isExtended = session.conventions.extendsArguments
     func isAllowed(_ typed: TypedRevision) -> Bool { typed == .now ? isExtended : isTypedAtPrompt }

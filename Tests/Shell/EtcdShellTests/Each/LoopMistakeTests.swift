@@ -159,6 +159,7 @@ struct LoopMistakeTests {
       ("ls /t %e | each k source %/f", 1), ("keys /t/ %e | cut -d/ -f3 | each k rm -r /t/$k", 0),
       ("grep free /t %e | cut -d/ -f1-3 | each k rm -r $k", 0), ("ls /t %e | each k del -r /t", 1),
       ("ls /t %e | each k del --prefix $k/kee", 128),
+      ("put /t/a/x 1\nkeys /t/ %e | cut -d/ -f3 | each k del -r /t/$k", 0),
       ("!printf 'cd $k\\nrm -r .\\n' > %/g\nls /t %e | each k source %/g", 0),
       ("keys /t/ %e | cut -d/ -f3 | each k txn del -r /t/$k", 1),
     ], [WriteMode.direct, .batched])
@@ -175,6 +176,8 @@ struct LoopMistakeTests {
     #expect(beside.keys == "/t/ab=1")
     let named = try await run("put /t/a-old/x 1\nls /t --exclude '*-old' | cut -d/ -f3 | each t del -r /t/$t-old")
     #expect(named.keys == Self.plans)
+    let constant = try await run("cd /t\nls --exclude b | each t export /t/")
+    #expect(constant.output.contains("/t/b/plan"), "\(constant)")
     #expect(try await run("ls /t --exclude a | each t cp -r /t/a $t/copy").keys.contains("/t/b/copy/plan=free"))
     #expect(try await run("put /t/a/keep 1\nls /t --exclude keep | each k get -r $k").output.contains("/t/a/keep"))
   }
