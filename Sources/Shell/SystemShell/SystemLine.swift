@@ -114,7 +114,7 @@ extension SystemCommand {
       // Bash takes any word but a descriptor for a file. A lone variable usually holds a descriptor.
       case ">&":
         Int(target.text) == nil && target.text != "-"
-          && target.text.wholeMatch(of: /\$(\w+|\{[^}]*\})/) == nil
+          && target.text.wholeMatch(of: /\$(\w+|\{\w+(:?-\d+)?\})/) == nil
       case ">>", "<>": !onlyReplaced
       default: false
       }

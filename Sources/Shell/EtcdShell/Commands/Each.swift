@@ -85,7 +85,7 @@ private struct LoopRun {
     try await loop.checkDestinations(of: items, in: session)
     if asksFirst { try await confirmWithoutPreview(items) }
     try await session.withWriteLog { $0.journal }.grouping(as: invocation.command.name) {
-      try await RunningLoop.$current.withValue(RunningLoop(loop, excluded: excluded, in: session.viewpoint.directory)) {
+      try await RunningLoop.$current.withValue(RunningLoop(loop, excluded: excluded)) {
         try await runCommand(for: items, on: output)
       }
     }

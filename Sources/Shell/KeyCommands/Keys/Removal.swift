@@ -93,7 +93,7 @@ struct Removal {
       found += try await keys(in: KeyRange(prefix: invocation.prefix(at: index)), at: index)
     }
     if !found.isEmpty { return found }
-    if invocation.hasExclusions { throw invocation.noMatch(for: word) }
+    if !invocation.filter(at: index).isEmpty { throw invocation.noMatch(for: word) }
     if try await !invocation.etcd.isDirectoryEmpty(name) { throw Self.directoryError(name, at: revision, word: word) }
     throw invocation.failure(V2Error.keyNotFound(name).error(at: revision, word: word), leaving: "nothing was deleted")
   }

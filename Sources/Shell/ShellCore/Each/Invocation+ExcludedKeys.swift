@@ -13,20 +13,20 @@ extension Invocation {
       command.flags.contains(where: { $0.name == Scope.exclusions.flag.name })
     else { return }
     let range = KeyRange(prefix: prefix(at: 0))
-    let hasEntered = ![loop.directory, [], [DirectoryPath.separator]].contains(viewpoint.directory)
+    let hasEntered = loop.hasChangedDirectory && viewpoint.directory.count > 1  // Not the top level or `/`.
     guard words.first?.valueParts.isEmpty == false || (hasEntered && range.key.starts(with: viewpoint.directory)) else {
       return
     }
     spared = loop.spared(by: range)
     if spared.isEmpty { return }
     let coversItem = loop.listsName(in: range) || loop.listsName(in: KeyRange(key: directory(at: 0)))
-    if !coversItem, viewpoint.revision == 0, !isGiven(Revision.start) { try await refuseIfAllAreSpared(in: range) }
+    if !coversItem { try await refuseIfAllAreSpared(in: range) }
     session.note(Warning("the loop leaves out the keys that its listing has excluded", repetition: .once))
   }
 
   /// An empty result would pass for the keys that the command has named.
   private func refuseIfAllAreSpared(in range: KeyRange) async throws {
-    let count = try await etcd.range(RangeRequest(range) { $0.countOnly = true }).count
+    let count = try await etcd.range(RangeRequest(range, at: viewpoint.revision) { $0.countOnly = true }).count
     guard spared.contains(where: { $0.count(in: range) >= count }) else { return }
     throw ShellError.badArguments(
       "\(quoted(range.key)) has no keys but those that the loop's listing has excluded",

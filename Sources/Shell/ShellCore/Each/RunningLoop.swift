@@ -11,16 +11,14 @@ package final class RunningLoop: Sendable {
   private let excluded: ExcludedKeys
   /// True if the loop's command is `source`.
   let runsFile: Bool
-  /// The session's directory when the loop began.
-  let directory: [UInt8]
+  private let hasRunCD = Atomic(false)
   private let outer = current
   private let loop: Loop
   private let item = Mutex(Item.placeholder)
   /// The item that has written each key or file.
   private let writers = Mutex<[Destination: [UInt8]]>([:])
 
-  package init(_ loop: Loop, excluded: ExcludedKeys, in directory: [UInt8]) {
-    self.directory = directory
+  package init(_ loop: Loop, excluded: ExcludedKeys) {
     self.loop = loop
     self.excluded = excluded
     runsFile = loop.sample.layers.contains { $0.effects.contains([.runsLines, .readsFiles]) }
@@ -32,6 +30,11 @@ package final class RunningLoop: Sendable {
   func spared(by range: KeyRange) -> [SortedKeys] {
     [excluded.spared(by: range)].filter { $0.first(in: range) != nil } + (outer?.spared(by: range) ?? [])
   }
+
+  /// True if `cd` has run within this loop or an outer one, so that a relative name may stand for an item.
+  var hasChangedDirectory: Bool { hasRunCD.load(ordering: .relaxed) || outer?.hasChangedDirectory == true }
+
+  func recordChangeOfDirectory() { hasRunCD.store(true, ordering: .relaxed) }
 
   func listsName(in range: KeyRange) -> Bool {
     excluded.listed.first(in: range) != nil || outer?.listsName(in: range) == true

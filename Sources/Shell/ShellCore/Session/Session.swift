@@ -210,6 +210,7 @@ package final class Session: Sendable {
       state.viewpoint.lineOfFailedChange = nil
       state.isDirectoryInDoubt = isInDoubt
     }
+    RunningLoop.current?.recordChangeOfDirectory()
   }
 
   var isDirectoryInDoubt: Bool { state.withLock { $0.isDirectoryInDoubt } }
