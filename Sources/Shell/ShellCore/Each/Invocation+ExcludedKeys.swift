@@ -13,10 +13,7 @@ extension Invocation {
       command.flags.contains(where: { $0.name == Scope.exclusions.flag.name })
     else { return }
     let range = KeyRange(prefix: prefix(at: 0))
-    let hasEntered = loop.hasChangedDirectory && viewpoint.directory.count > 1  // Not the top level or `/`.
-    guard words.first?.valueParts.isEmpty == false || (hasEntered && range.key.starts(with: viewpoint.directory)) else {
-      return
-    }
+    guard words.first?.valueParts.isEmpty == false || (isFirstNameRelative && loop.hasChangedDirectory) else { return }
     spared = loop.spared(by: range)
     if spared.isEmpty { return }
     let coversItem = loop.listsName(in: range) || loop.listsName(in: KeyRange(key: directory(at: 0)))

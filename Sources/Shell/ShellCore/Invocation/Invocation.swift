@@ -37,6 +37,8 @@ package struct Invocation: Arguments, Sendable {
   var spared: [SortedKeys] = []
   /// True if the check for a mistyped first key is postponed until that key turns out to be missing.
   var isFirstNameUnchecked = false
+  /// True if the first word is missing or has no leading slash, so that it depends on the session's directory.
+  let isFirstNameRelative: Bool
   private let release = ServerRelease()
   /// The pipe, file or view that gets the output, if any. It is passed on to commands and programs that this one runs.
   package let divertedOutput: Console?
@@ -51,6 +53,7 @@ package struct Invocation: Arguments, Sendable {
   ) {
     command = parsed.command
     words = parsed.words(from: viewpoint, withTimes: session.isTypedAtPrompt)
+    isFirstNameRelative = !viewpoint.directory.isEmpty && parsed.words.first?.bytes.first != DirectoryPath.separator
     wordsBeforeDashes = parsed.wordsBeforeDashes
     context = parsed.context
     nesting = parsed.nesting

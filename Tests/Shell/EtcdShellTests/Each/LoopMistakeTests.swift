@@ -177,7 +177,7 @@ struct LoopMistakeTests {
     #expect(beside.keys == "/t/ab=1")
     let named = try await run("put /t/a-old/x 1\nls /t --exclude '*-old' | cut -d/ -f3 | each t del -r /t/$t-old")
     #expect(named.keys == Self.plans)
-    let constant = try await run("cd /t\nls --exclude b | each t export /t/")
+    let constant = try await run("!printf 'cd /t\\nexport /t/\\n' > %/f\nls /t --exclude b | each t source %/f")
     #expect(constant.output.contains("/t/b/plan"), "\(constant)")
     #expect(try await run("ls /t --exclude a | each t cp -r /t/a $t/copy").keys.contains("/t/b/copy/plan=free"))
     #expect(try await run("put /t/a/keep 1\nls /t --exclude keep | each k get -r $k").output.contains("/t/a/keep"))
