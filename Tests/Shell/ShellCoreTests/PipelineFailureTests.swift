@@ -159,7 +159,7 @@ struct PipelineFailureTests {
     let output = try await runInShell(
       #"""
       etch --nodes 1 -c '!true | sleep 600 & kill $!; wait; echo ended' 2>/dev/null | cat
-      etch --nodes 1 -c '!sleep 600 & jobs -p | xargs kill; wait; echo ended' 2>/dev/null | cat
+      etch --nodes 1 -c '!sleep 600 & jobs -p | xargs sh -c "kill \$0"; wait; echo ended' 2>/dev/null | cat
       trap '' USR1; etch --nodes 1 -c '!false | cat; echo after' 2>/dev/null; echo $?
       """#)
     #expect(output.text == "ended\nended\n1\n", "\(output)")
@@ -182,7 +182,7 @@ struct PipelineFailureTests {
     try folder.write(lines.filter { !$0.contains(/fails .*(& true|\\a`)/) }.joined(separator: "\n") + "\n", to: "lines")
     let output = try await folder.bash(
       """
-      command -v \(shell) > /dev/null || exit 77
+      PATH=$PATH:/usr/bin; command -v \(shell) > /dev/null || exit 77
       mkdir bin; ln -s /usr/bin/* bin; rm -f bin/bash bin/sh; ln -s "$(command -v \(shell))" bin/sh
       cat lines | PATH=$PWD/bin "$ETCH" --nodes 1 2>&1
       """)

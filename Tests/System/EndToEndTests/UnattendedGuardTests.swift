@@ -35,7 +35,7 @@ struct UnattendedGuardTests {
     ),
     (
       .stopsOnlyWithAll,
-      "echo '{port: 80, leaders: 1}' >a.yaml; job import a.yaml --into /app --prune --exclude /app/leader"
+      "echo '{port: 80, leader_election: 1}' >a.yaml; job import a.yaml --into /app --prune --exclude /app/leader"
     ),
     (.stops, "etch export /app/ a.ndjson; job import a.ndjson --strip /app --into /prod --exclude /app/secrets"),
     (.passes, "job del --prefix /app/ --exclude secrets"),
@@ -50,7 +50,7 @@ struct UnattendedGuardTests {
     (.stops, "job -c 'del /app/*' -c 'put /after 1'"),
     (.passes, "job -c 'del /dns/*'"),
     (.stops, "job -v env= -c 'put /$env/app/config 1'"),
-    (.passes, "job -v ns= -c 'put $ns/app/config 1'"),
+    (.stopsOnlyWithAll, "job -v ns= -c 'put $ns/app/config 1'"),
     (.stops, "echo 'two words' | job user add joe --interactive=false"),
     (.passes, "etch export / a.ndjson; job import a.ndjson --strip /app --into /prod"),
     (.passes, "job export /leased/ a.yaml --format yaml"),

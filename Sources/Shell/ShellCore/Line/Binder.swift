@@ -67,7 +67,9 @@ struct Binder {
       parsed.words[0].bytes = Array(editing(SystemLine(parsed.words[0].text)).text.utf8)
     }
     if let line = parsed.systemLine, let variables = expander?.variables {
-      record(line.mistake(with: variables, at: simple.redirections.words.last ?? simple.words.last))
+      let mistake = line.mistake(with: variables, at: simple.redirections.words.last ?? simple.words.last)
+      // In `ls | (each k get $k)`, the misplaced command is the reason why the variable is unset.
+      if let mistake { record(simple.problem(.forbidsPrograms) ?? mistake) }
     }
     if command.runsSystemLine, let futile = parsed.systemLine?.futileCommand {
       record(.futile(futile.name, at: simple.words[0]))

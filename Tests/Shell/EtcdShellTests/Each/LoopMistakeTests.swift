@@ -87,7 +87,7 @@ struct LoopMistakeTests {
     ("ls /t | each t export $t %/f", "replaced for /t/b/", "ls /t | each t export $t", plans),
     ("keys /t/ | each k get $k | grep paid", "grep TEXT DIR", "keys /t/ | each k get $k | grep paid || true", plans),
     (
-      "ls -l /t/a | sort | each k del $k", "whole line", "ls -l /t/a | awk '{print $NF}' | each k del $k",
+      "ls -l /t/a | sort | each k del $k", "whole line", "ls -l /t/a | sed 's/.* //' | each k del $k",
       "/t/b/plan=paid"
     ),
     (
@@ -202,9 +202,9 @@ struct LoopMistakeTests {
 
   @Test("A piped ls -l has fixed columns, and a heading is no item")
   func columns() async throws {
-    let count = "| awk '{print NF}' | each n echo $n"
+    let count = "| sed -E 's/[^ ]+/x/g; s/ //g' | each n echo $n"
     let counts = try await run("put /t/k 1 --ttl 60 > /dev/null\nls -l /t \(count)\nls -l /t/a \(count)", in: .prompt)
-    #expect(counts.output == "7\n7\n7\n7\n", "\(counts)")
+    #expect(counts.output == String(repeating: "xxxxxxx\n", count: 4), "\(counts)")
     #expect(try await run("ls /t -w table | sort | each row echo $row").output == "| /t/a/ |\n| /t/b/ |\n")
   }
 
