@@ -108,10 +108,13 @@ import Testing
         let terminal = try PseudoTerminal.run(
           program, arguments: words.map(String.init), environment: ["ETCDCTL_ENDPOINTS": etcd.clientURL])
         _ = try terminal.waitForExit()
-        // Remove the duration and the growing index.
+        // Remove the duration, the growing index, and the size, which changes when etcd commits its backend.
         return terminal.output.replacing(/took = .*/, with: "").replacing(/, \d+, \d+, \d+,/, with: "")
+          .replacing(/\d+ kB/, with: "N kB")
       }
-      #expect(try output(try link("etcdctl")) == output(try #require(RealEtcd.program("etcdctl", .v35))), "\(line)")
+      let own = try output(try link("etcdctl"))
+      let real = try output(try #require(RealEtcd.program("etcdctl", .v35)))
+      #expect(own == real, "\(line)")
     }
   }
 
