@@ -8,25 +8,19 @@ package struct KeyFilter: Sendable {
   /// Empty to select the whole range. The first that matches decides ``match(in:)``.
   package var patterns: [KeyPattern]
   package var exclusions: [KeyPattern] = []
-  /// Further keys to leave out.
-  package var spared: [SortedKeys] = []
   /// Called with each key that would have been selected without the exclusions.
   package var didExclude: (@Sendable (Data) -> Void)?
 
   package init(patterns: [KeyPattern] = []) { self.patterns = patterns }
 
-  package var isEmpty: Bool { patterns.isEmpty && exclusions.isEmpty && spared.isEmpty }
+  package var isEmpty: Bool { patterns.isEmpty && exclusions.isEmpty }
 
   /// The key, or its directory, that a pattern matches.
   package func match(in key: Data) -> Data? { patterns.lazy.compactMap { $0.match(in: key) }.first }
 
   package func contains(_ key: Data) -> Bool {
     guard patterns.isEmpty || match(in: key) != nil else { return false }
-    if exclusions.allSatisfy({ $0.match(in: key) == nil }),
-      spared.allSatisfy({ $0.first(in: KeyRange(key: key)) == nil })
-    {
-      return true
-    }
+    if exclusions.allSatisfy({ $0.match(in: key) == nil }) { return true }
     didExclude?(key)
     return false
   }

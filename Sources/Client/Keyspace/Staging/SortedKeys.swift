@@ -6,14 +6,14 @@ package struct SortedKeys: Sendable {
   /// No run is empty.
   private var runs: [[Data]] = []
 
-  package init(_ keys: [Data] = []) { for key in keys { insert(key) } }
+  package init(_ keys: some Sequence<Data> = [Data]()) { for key in keys { insert(key) } }
 
   package var isEmpty: Bool { runs.isEmpty }
   var all: some Collection<Data> { runs.joined() }
 
   subscript(range: KeyRange) -> [Data] { Array(slices(in: range).joined()) }
 
-  package func count(in range: KeyRange) -> Int { slices(in: range).reduce(0) { $0 + $1.count } }
+  func count(in range: KeyRange) -> Int { slices(in: range).reduce(0) { $0 + $1.count } }
 
   package func first(in range: KeyRange) -> Data? {
     guard !isEmpty else { return nil }

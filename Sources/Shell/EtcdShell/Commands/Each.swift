@@ -78,14 +78,14 @@ private struct LoopRun {
   }
 
   private func runCommands(on output: Console?, asksFirst: Bool = false) async throws {
-    let (items, excluded) = try await invocation.items()
+    let (items, exclusions) = try await invocation.items()
     if items.isEmpty { return invocation.hint("the list is empty, so no command was run") }
     let earlier = session.variables
     defer { session.changeVariables { $0.restore(loop.name, from: earlier) } }
     try await loop.checkDestinations(of: items, in: session)
     if asksFirst { try await confirmWithoutPreview(items) }
     try await session.withWriteLog { $0.journal }.grouping(as: invocation.command.name) {
-      try await RunningLoop.$current.withValue(RunningLoop(loop, excluded: excluded)) {
+      try await RunningLoop.$current.withValue(RunningLoop(loop, exclusions: exclusions)) {
         try await runCommand(for: items, on: output)
       }
     }

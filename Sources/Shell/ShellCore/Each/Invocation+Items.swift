@@ -10,14 +10,14 @@ import ShellTerminal
 extension Invocation {
   /// Runs the source of `each` to its end.
   ///
-  /// - Returns: the items, and the keys that `--exclude` has left out.
-  package func items() async throws -> (items: [Item], excluded: ExcludedKeys) {
+  /// - Returns: the items, and the source's `--exclude` if it has one.
+  package func items() async throws -> (items: [Item], exclusions: ListingExclusions?) {
     let list = ItemList(for: self)
     guard inner?.systemLine != nil else {
       let output = Console(sink: DiscardedOutput(errors: session.console), to: .redirection(isPlain: true))
       try await ItemList.$current.withValue(list) { try await runInner(on: output) }
       let listing = try list.take()
-      return (listing.items, listing.excludedKeys)
+      return (listing.items, ListingExclusions(of: listing))
     }
     try checkFormatForFilter(isListing: list.isListing)
     let (result, trace) = try await ItemList.$current.withValue(list) {
@@ -44,7 +44,7 @@ extension Invocation {
         list.add(Item(bytes: bytes, kind: rows.contains(line) ? .row : .text, trace: trace.part(bytes), line: number))
       }
     }
-    return (try list.take().items, listing.excludedKeys)
+    return (try list.take().items, ListingExclusions(of: listing))
   }
 
   /// Throws if the session's `-w` decides the items of a loop that acts. That flag is often meant only for the results,
@@ -85,10 +85,6 @@ extension Invocation {
 }
 
 extension ItemList.Contents {
-  fileprivate var excludedKeys: ExcludedKeys {
-    ExcludedKeys(excluded.map(\.data), beside: excluded.isEmpty ? [] : items.map { Data($0.bytes) })
-  }
-
   /// The listed names with their kinds. Throws if a filter could not have passed on one of them.
   fileprivate func namesForFilter() throws(ShellError) -> [[UInt8]: ItemKind] {
     for name in items.map(\.bytes) {

@@ -31,7 +31,8 @@ package struct Item: Sendable {
 final class ItemList: Sendable {
   struct Contents {
     var items: [Item] = []
-    /// The keys that `--exclude` has left out.
+    /// The patterns of `--exclude`, and the keys that they have left out.
+    var exclusions: [KeyPattern] = []
     var excluded: KeySet = []
     /// The text that the listing has given to a filter, and the lines of it that are headings.
     var text: [UInt8] = []
@@ -62,6 +63,8 @@ final class ItemList: Sendable {
   }
 
   func add(_ item: Item) { add(bytes: item.bytes.count + Self.overhead) { $0.items.append(item) } }
+
+  func record(exclusions: [KeyPattern]) { state.withLock { $0.contents.exclusions = exclusions } }
 
   func add(excluded key: Data) { add(bytes: key.count + Self.overhead) { $0.excluded.insert(HashedKey(key)) } }
 

@@ -26,12 +26,14 @@ extension Invocation {
     var filter = patterns[index] ?? KeyFilter()
     if let exclusions {
       filter.exclusions += exclusions.patterns
-      filter.didExclude = { [list = feedsLoop ? ItemList.current : nil] key in
+      let list = feedsLoop ? ItemList.current : nil
+      list?.record(exclusions: exclusions.patterns)
+      filter.didExclude = { key in
         exclusions.recordExcluded(key)
         list?.add(excluded: key)
       }
     }
-    filter.spared = spared
+    filter.exclusions += loopExclusions
     return filter
   }
 

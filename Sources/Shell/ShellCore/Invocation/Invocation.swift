@@ -33,8 +33,8 @@ package struct Invocation: Arguments, Sendable {
   /// The filters of the arguments that are patterns, by position.
   var patterns: [Int: KeyFilter] = [:]
   var exclusions: Exclusions?
-  /// The keys that the listing of a surrounding loop has excluded, if the command selects any of them for a write.
-  var spared: [SortedKeys] = []
+  /// The patterns that the command takes over from the listing of a surrounding loop.
+  var loopExclusions: [KeyPattern] = []
   /// True if the check for a mistyped first key is postponed until that key turns out to be missing.
   var isFirstNameUnchecked = false
   /// True if the first word is missing or has no leading slash, so that it depends on the session's directory.

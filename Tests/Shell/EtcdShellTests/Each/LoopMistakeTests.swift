@@ -170,6 +170,34 @@ struct LoopMistakeTests {
     #expect(result.status == test.status && result.keys.hasPrefix("/t/a/keep=1"), "\(result)")
   }
 
+  @Test(
+    "An exclusion also holds for a key that the listing didn't see",
+    arguments: [
+      ("put /t/a/keep 1\nls /t --rev 2 %e | each t rm -r $t", "/t/a/keep=1"),
+      ("!printf 'put $t/keep 1\\nrm -r $t\\n' > %/f\nls /t %e | each t source %/f", "/t/a/keep=1 /t/b/keep=1"),
+      ("put /t/a/keep 1\ndel /t/a/keep\nls /t %e | each t revert --prefix $t --rev 3", plans),
+      (
+        "put /t/a/c/x 1\nput /t/a/c/keep 1\ndel /t/a/c/x\nls /t %e | each t revert -r $t/c --rev 4",
+        "/t/a/c/keep=1 /t/a/c/x=1 \(plans)"
+      ),
+      ("put /c/a/keep 1\nls /t %e | cut -d/ -f3 | each t del -r /c/$t", plans),
+    ])
+  func excludedLater(lines: String, keys: String) async throws {
+    let result = try await run(lines.replacing("%e", with: "--exclude-optional keep"))
+    #expect(result.status == 0 && result.keys == keys, "\(result)")
+  }
+
+  @Test(
+    "An excluded key that has been deleted isn't saved from the past",
+    arguments: [
+      "export $t --rev 3", "get -r $t --rev 3 >> %/f\nput /f < %/f\nget /f",
+      "log --prefix $t >> %/f\nput /f < %/f\nget /f",
+    ])
+  func excludedInPast(body: String) async throws {
+    let result = try await run("put /t/a/keep 1\ndel /t/a/keep\nls /t --exclude-optional keep | each t \(body)")
+    #expect(result.status == 0 && result.output.contains("/t/a/plan") && !result.output.contains("keep"), "\(result)")
+  }
+
   @Test("A directory's own key is no item, and a read sees excluded keys")
   func placeholder() async throws {
     #expect(try await run("put /t/ 1\nls /t --exclude a | each k rm -r $k").keys == "/t/=1 /t/a/plan=free")
