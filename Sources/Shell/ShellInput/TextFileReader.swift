@@ -28,7 +28,14 @@ package struct TextFileReader {
 
   package static func text(of bytes: [UInt8], name: String) throws(ShellError) -> [UInt8] {
     var reader = TextFileReader(name: name)
-    return try reader.read(bytes) + reader.read(nil)
+    var text: [UInt8] = []
+    text.reserveCapacity(bytes.count)
+    // Each piece is copied several times, so a large one would take several times its size.
+    for start in stride(from: 0, to: bytes.count, by: headSizeMax) {
+      text += try reader.read(Array(bytes[start...].prefix(headSizeMax)))
+    }
+    text += try reader.read(nil)
+    return text
   }
 
   /// - Parameter piece: nil at the end of the file.

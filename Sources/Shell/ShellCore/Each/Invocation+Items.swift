@@ -27,24 +27,43 @@ extension Invocation {
     willPrint(variables: [trace])  // For a `let` around the whole line.
 
     let listing = try list.take()
+    let items = try Self.items(in: result.output, after: listing, isExact: list.isListing, tracedAs: trace)
+    return (items, ListingExclusions(of: listing))
+  }
+
+  /// Splits the programs' output into items.
+  ///
+  /// - Parameter isExact: true after a listing. Other output may be a file as an editor has saved it.
+  private static func items(
+    in output: [UInt8], after listing: ItemList.Contents, isExact: Bool, tracedAs trace: TracedValue
+  ) throws(ShellError) -> [Item] {
+    // The output and the listing have taken memory by now, so measure what is left. Then count the working copies.
+    var meter = ItemList.newMeter()
+    try meter.add(bytes: isExact ? 0 : output.count)
+    try meter.add(text: listing.text.count)
+    try meter.add(bytes: listing.items.count * ItemList.overhead)
+
     let names = try listing.namesForFilter()
     let rows = Set(listing.text.split(separator: UInt8(ascii: "\n")))
-    // A listing's bytes are exact. Other output may be a file as an editor has saved it.
-    var rest = (list.isListing ? result.output : try TextFileReader.text(of: result.output, name: "the list"))[...]
+    var rest = (isExact ? output : try TextFileReader.text(of: output, name: "the list"))[...]
+    var items: [Item] = []
     var number = 0
-    while !rest.isEmpty {  // `split` would hold all lines before the list could refuse them.
+    while !rest.isEmpty {  // `split` would hold all lines before the meter could refuse them.
       var line = rest.prefix { $0 != UInt8(ascii: "\n") }
       rest = rest.dropFirst(line.count + 1)
       number += 1
-      if !list.isListing { line = try Self.item(inLine: line, number) }
+      if !isExact { line = try item(inLine: line, number) }
+      if line.isEmpty { continue }
+      try meter.add(bytes: line.count + ItemList.overhead)
       let bytes = Array(line)
       if let kind = names[bytes] {  // A name that a filter such as `grep` has passed on is still that key.
-        list.add(Item(bytes: bytes, kind: kind, trace: trace.part(bytes)))
-      } else if !line.isEmpty, !listing.headings.contains(line) {
-        list.add(Item(bytes: bytes, kind: rows.contains(line) ? .row : .text, trace: trace.part(bytes), line: number))
+        items.append(Item(bytes: bytes, kind: kind, trace: trace.part(bytes)))
+      } else if !listing.headings.contains(line) {
+        items.append(
+          Item(bytes: bytes, kind: rows.contains(line) ? .row : .text, trace: trace.part(bytes), line: number))
       }
     }
-    return (try list.take().items, ListingExclusions(of: listing))
+    return items
   }
 
   /// Throws if the session's `-w` decides the items of a loop that acts. That flag is often meant only for the results,

@@ -41,14 +41,19 @@ final class ItemList: Sendable {
 
   private struct State {
     var contents = Contents()
-    var meter = InputMeter("the list for `each`", limit: .remaining(), remedy: "select fewer items")
+    var meter = newMeter()
     var refusal: ShellError?
   }
 
   @TaskLocal static var current: ItemList?
 
   /// The memory for an item apart from its bytes, with the room that a growing array keeps in reserve.
-  private static let overhead = 256
+  static let overhead = 256
+
+  /// Counts against the memory that is free now.
+  static func newMeter() -> InputMeter {
+    InputMeter("the list for `each`", limit: .remaining(), remedy: "select fewer items")
+  }
 
   private let state = Mutex(State())
 
