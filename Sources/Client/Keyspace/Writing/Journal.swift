@@ -7,6 +7,8 @@ import Synchronization
 package final class Journal: Sendable {
   /// At least this many commands are remembered.
   package static let depth = 1000
+  /// A script's loop is remembered whole up to this many commands, so that a longer one needs no more memory.
+  package static let loopDepth = 100_000
 
   private struct Version: Hashable {
     var key: Data
@@ -26,7 +28,12 @@ package final class Journal: Sendable {
     /// The saved previous values, oldest first, each with the serial numbers of the writes that they belong to.
     var saved: [(serials: ClosedRange<Int>, values: PreviousValues)] = []
     var savedSize = 0
-    var openLoopCount = 0
+    /// The serial number that the outermost running loop has begun with.
+    var loopStart: Int?
+    var lastForgottenSerial = 0
+
+    /// True from the first write of a loop until it ends, or has too many.
+    var keepsAllWrites: Bool { loopStart.map { (1..<Journal.loopDepth).contains(lastSerial + 1 - $0) } ?? false }
 
     /// The writes that the next `undo` removes. For a whole line, these include later commands that changed no keys.
     func lastWrites(wholeLine: Bool) -> ArraySlice<RecordedWrite> {
@@ -119,10 +126,11 @@ package final class Journal: Sendable {
   package func add(_ write: RecordedWrite) {
     state.withLock { state in
       let startsNewLine = write.line == nil || write.line != state.writes.last?.line
-      if state.writes.count >= 2 * Self.depth, startsNewLine, state.openLoopCount == 0 {
+      if state.writes.count >= 2 * Self.depth, startsNewLine, !state.keepsAllWrites {
         // Forget the oldest writes. Cut at the start of a line or loop, so that `undo` never reverts a part of one.
         let oldest = state.writes[state.writes.count - Self.depth]
         let start = state.writes.firstIndex { oldest.line == nil ? $0.group == oldest.group : $0.line == oldest.line }
+        if let last = state.writes.prefix(start ?? 0).last { state.lastForgottenSerial = last.serial }
         state.writes.removeFirst(start ?? 0)
         state.releaseUnusedValues()
       }
@@ -136,16 +144,15 @@ package final class Journal: Sendable {
 
   /// Runs a loop. From its end on, its writes count as those of one command with this title.
   package func grouping(as title: String, _ loop: () async throws -> Void) async rethrows {
-    let first = state.withLock { state in
-      state.openLoopCount += 1
-      return state.lastSerial + 1
-    }
+    let (first, outerStart) = state.withLock { ($0.lastSerial + 1, $0.loopStart) }
+    state.withLock { $0.loopStart = outerStart ?? first }
     defer {
       state.withLock { state in
-        state.openLoopCount -= 1
+        state.loopStart = outerStart
         let start = state.writes.lastIndex { $0.serial < first }.map { $0 + 1 } ?? 0
         for index in start..<state.writes.count {
           state.writes[index].group = first
+          if state.lastForgottenSerial >= first { state.writes[index].obstacle = .forgotten }
           if state.writes[index].line == nil { state.writes[index].title = title }
         }
       }

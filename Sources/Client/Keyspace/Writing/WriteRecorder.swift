@@ -52,7 +52,7 @@ package struct RecordedWrite: Sendable {
   }
 
   /// The reason why reverting the commits would not undo the whole command.
-  package enum Obstacle: Sendable { case irreversible, unknownOutcome }
+  package enum Obstacle: Sendable { case irreversible, unknownOutcome, forgotten }
 
   /// The number of commits whose keys are read at once.
   static let concurrentReads = 8

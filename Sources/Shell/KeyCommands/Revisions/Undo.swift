@@ -18,7 +18,8 @@ extension Command {
       It asks for confirmation, except when you undo a single-key write from the previous line.
 
       The prompt keeps up to 64 MB of previous values in memory, so undo also works after a compaction. For larger
-      writes, and in scripts, undo works only until the next compaction.
+      writes, and in scripts, undo works only until the next compaction. A script cannot undo a loop of more than
+      100,000 writes.
 
       Nothing is changed if another client has since written one of the keys, or if a key's lease has expired. You
       also cannot undo a compaction, a write that got no response from etcd, or a change to leases, locks, users or
@@ -42,6 +43,11 @@ extension Command {
         write.commits.isEmpty
         ? "add --partial to leave this command's changes in place, so that the next `undo` applies to the command before it"
         : "add --partial to undo only the key changes that etcd confirmed"
+      if obstacle == .forgotten {
+        throw ShellError(
+          "`\(write.title)` cannot be undone", cause: "the loop ran more than \(Journal.loopDepth) commands that wrote",
+          remedy: "find the revision before the loop with `log KEY`, and use `revert --prefix PREFIX --rev REVISION`")
+      }
       if obstacle == .irreversible {
         throw ShellError(
           "`\(write.title)` cannot be undone",
