@@ -36,6 +36,12 @@ struct LoopGuardTests {
     return changesKeys || (takesName && ["delete", "revoke"].contains { command.name.hasSuffix($0) })
   }
 
+  /// The remaining commands that write, each with an example of one line.
+  private static let otherWriters = Command.staged.compactMap { command -> String? in
+    guard command.effects.writes, !writers.contains(command.name) else { return nil }
+    return command.examples.first { command.isRun(by: $0) && !$0.contains("\n") } ?? command.line(key: "/t/a/port")
+  }
+
   /// The forms of a writer for the item `$k`: for one key, and for a directory.
   private static func bodies(of name: String) -> [String] {
     let command = Command.named(name)
@@ -104,6 +110,19 @@ struct LoopGuardTests {
         #expect(
           result.state.filter { $0.contains("password") } == ["/t/b/password/port=\(Self.secret)"],
           "\(listing) | \(body)")
+      }
+    }
+  }
+
+  @Test("A mode that holds back any other write does so in a loop too", arguments: otherWriters)
+  func otherWrites(body: String) async throws {
+    let modes: [(inout Settings) -> Void] = [
+      { $0.writes = .dryRun() }, { $0.writes = .atomic }, { $0.isReadOnly = true },
+    ]
+    for (index, mode) in modes.enumerated() {
+      let expected = try await run(body, mode)
+      for (listing, _) in TestTier.sample(Self.listings(of: "/t/"), every: 4, for: body) {
+        #expect(try await run("\(listing) | each k \(body)", mode) == expected, "\(listing) | \(body) in mode \(index)")
       }
     }
   }
