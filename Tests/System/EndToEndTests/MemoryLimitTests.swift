@@ -26,6 +26,14 @@
       #expect(output.status == 3 && output.text.isEmpty && output.errorText.contains("too large"), "\(output)")
     }
 
+    @Test(
+      "A program's output that doesn't fit in memory is refused",
+      arguments: ["!seq 8000000 | each k put /$k 1", "let v = !seq 8000000", "!seq 8000000 | put /k"])
+    func programOutput(line: String) async throws {
+      let output = try await bash("small --nodes 1 -c '\(line)'")
+      #expect(output.status == 3 && output.errorText.contains("is larger than"), "\(output)")
+    }
+
     @Test("A full node refuses writes without an alarm, restarts, and takes writes after a compaction", .mergeTier)
     func fullNode() async throws {
       let filling = try await bash("keys 35000 | small --data-dir d import -")

@@ -42,12 +42,14 @@ package final class ValueTrace: Sendable {
   package func result(_ output: [UInt8]) -> TracedValue {
     let state = state.withLock { $0 }
     // Drop the documents' evidence if a program's output still has the secret fields, which can be recognised again.
-    let isStillDocument = passesThroughProgram && Self.isDocument(Data(output), with: state.inDocuments)
+    var isStillDocument: Bool { passesThroughProgram && Self.isDocument(Data(output), with: state.inDocuments) }
     // Also drop it if the output is just one of the `visibleFields`. Ignore the quotes and the newline that jq adds.
-    let isVisibleField = state.visibleFields.contains(
-      output.filter { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\n") })
-    let documentEvidence = (isStillDocument || isVisibleField) ? SecretEvidence.none : state.inDocuments
-    let evidence = max(state.inOtherValues, documentEvidence)
+    var isVisibleField: Bool {
+      state.visibleFields.contains(output.filter { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\n") })
+    }
+    // Both tests copy the output, so run them only if there is evidence to drop.
+    let keepsDocumentEvidence = state.inDocuments != .none && !isStillDocument && !isVisibleField
+    let evidence = max(state.inOtherValues, keepsDocumentEvidence ? state.inDocuments : .none)
     // If the only secrets were empty, there is nothing to hide. A result without bytes says so, and keeps the evidence.
     if evidence == .none, state.inEmptyValues != .none {
       return TracedValue([], evidence: state.inEmptyValues, sourceKeys: state.sourceKeys)

@@ -14,7 +14,8 @@ package final class KeptResult: Console.Sink {
     var itemsEnd = 0
   }
 
-  package static let limit = SizeLimit.standard
+  /// Like a response, the output is copied while it grows and when it is used, which a small heap must allow for.
+  package static let limit = SizeLimit.response.bytes < SizeLimit.standard.bytes ? SizeLimit.response : .standard
 
   private let state = Mutex(State())
   private let errors: Console
