@@ -66,17 +66,24 @@ extension Invocation {
     return items
   }
 
-  /// Throws if the session's `-w` decides the items of a loop that acts. That flag is often meant only for the results,
-  /// and a filter for plain text would then select nothing, or garbage.
+  /// Throws if the session's `-w` or `--hex` decides the items. Those are often meant only for the results, and a filter
+  /// for plain text would then select nothing, or garbage.
   private func checkFormatForFilter(isListing: Bool) throws(ShellError) {
-    guard let inner, inner.command.needsNode, session.format != .simple, !inner.flags.isGiven(GlobalFlags.format),
-      divertedOutput?.isPlain != true, !(isListing && inner.systemLine?.readsJSON == true),
-      let effects = loop?.sample.allEffects, effects.writes || !effects.isDisjoint(with: [.runsLines, .writesFiles])
-    else { return }
-    throw .badArguments(
-      "the filter before `each` would read the session's format, \(session.format.rawValue)",
-      remedy: "say which text it expects: add `-w simple` or `-w \(session.format.rawValue)` before the first |",
-      at: inner.redirection?.output?.sign)
+    guard let inner, inner.command.needsNode, divertedOutput?.isPlain != true else { return }
+    func refusal(reading text: String, adding flags: String) -> ShellError {
+      .badArguments(
+        "the filter before `each` would read \(text)",
+        remedy: "say which text it expects: add \(flags) before the first |",
+        at: inner.redirection?.output?.sign)
+    }
+    let expectsJSON = isListing && inner.systemLine?.readsJSON == true
+    if session.format != .simple, !inner.flags.isGiven(GlobalFlags.format), !expectsJSON {
+      let format = session.format.rawValue
+      throw refusal(reading: "the session's format, \(format)", adding: "`-w simple` or `-w \(format)`")
+    }
+    if session.isHex, !inner.flags.isGiven(GlobalFlags.hex) {
+      throw refusal(reading: "hexadecimal, as the session has --hex", adding: "`--hex=false` or `--hex`")
+    }
   }
 
   /// Returns a program's line without its mark and line end, or nothing if it is blank. Throws for invisible characters

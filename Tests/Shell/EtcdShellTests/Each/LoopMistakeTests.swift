@@ -84,6 +84,14 @@ struct LoopMistakeTests {
       "ls /t | each t export $t %/d --format folder --strip $t", "strip less",
       "ls /t | each t export $t %/d --format folder --strip /t/", plans
     ),
+    (
+      ":set output json\nkeys /t/ | grep -v /a/ | each k assert value($k) = paid", "-w simple",
+      ":set output json\nkeys /t/ -w simple | grep -v /a/ | each k assert value($k) = paid", plans
+    ),
+    (
+      ":set hex on\nkeys /t/ | grep /b/ | each k del $k", "--hex=false",
+      ":set hex on\nkeys /t/ --hex=false | grep /b/ | each k del $k", "/t/a/plan=free"
+    ),
     ("ls /t | each t export $t %/f", "replaced for /t/b/", "ls /t | each t export $t", plans),
     ("keys /t/ | each k get $k | grep paid", "grep TEXT DIR", "keys /t/ | each k get $k | grep paid || true", plans),
     (
@@ -213,14 +221,13 @@ struct LoopMistakeTests {
 
   @Test(
     "A filter reads the same text with and without each",
-    arguments: ["ls -l /t", "ls -lr /t", "member list", "lease list -l", "ls /t -w json"],
+    arguments: ["ls -l /t", "ls -lr /t", "member list", "lease list -l", "ls /t -w json", "ls /t -w yaml"],
     [Session.Mode.script, .prompt])
   func sameText(listing: String, mode: Session.Mode) async throws {
     let filtered = "\(listing) | sed 's/[0-9]*s//' | tee"
     let result = try await run(
       """
       put /t/k 1 --ttl 60
-      :set output \(mode == .script ? "yaml" : "simple")
       \(filtered) %/alone | sed d
       \(filtered) %/looped | each line echo $line
       !test -s %/alone && cmp %/alone %/looped
