@@ -28,6 +28,7 @@ extension Invocation {
 
     let listing = try list.take()
     let items = try Self.items(in: result.output, after: listing, isExact: list.isListing, tracedAs: trace)
+    try checkDroppedDirectories(of: listing, keeping: items)
     return (items, ListingExclusions(of: listing))
   }
 
@@ -64,6 +65,22 @@ extension Invocation {
       }
     }
     return items
+  }
+
+  /// Throws if the filter has kept a key and dropped the directory of the same name, which `-r` would change anyway.
+  private func checkDroppedDirectories(of listing: ItemList.Contents, keeping items: [Item]) throws(ShellError) {
+    let writer = loop?.sample.layers.first { $0.effects.contains(.writesKeys) && $0.flags[Scope.directory] }
+    guard let writer else { return }
+    var dropped = Set(listing.items.lazy.filter { $0.kind == .directory }.map(\.bytes))
+    for item in items { dropped.remove(item.bytes) }
+    let slash = [DirectoryPath.separator]
+    guard let key = items.first(where: { $0.kind == .key && dropped.contains($0.bytes + slash) }) else { return }
+    throw .badArguments(
+      """
+      -r would extend \(writer.command.name) from the key \(Quoting.shown(key.bytes)) to the directory \
+      \(Quoting.shown(key.bytes + slash)), which the filter has left out
+      """, cause: "`each` has not run any command",
+      remedy: "use two loops: one without -r for the keys, and one with -r for the directories, whose names end in /")
   }
 
   /// Throws if the session's `-w` or `--hex` decides the items. Those are often meant only for the results, and a filter

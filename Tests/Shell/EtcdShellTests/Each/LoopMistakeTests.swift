@@ -153,6 +153,19 @@ struct LoopMistakeTests {
       result.errors.contains("an earlier item") && result.keys.hasSuffix("/t/b/plan=paid /x/plan=free"), "\(result)")
   }
 
+  @Test("A listed key doesn't bring back the directory of its name", arguments: ["rm", "del"])
+  func droppedDirectory(command: String) async throws {
+    let refused = try await run("put /t/a 1\nls /t | grep -vx /t/a/ | each t \(command) -r $t")
+    #expect(refused.errors.contains("two loops") && refused.keys.hasPrefix("/t/a/plan=free /t/a=1 /t/b"), "\(refused)")
+    let repaired = try await run(
+      """
+      put /t/a 1
+      ls /t | grep -v '/$' | each t \(command) $t
+      ls /t | grep -vx /t/a/ | grep '/$' | each t \(command) -r $t
+      """)
+    #expect(repaired.status == 0 && repaired.keys == "/t/a/plan=free", "\(repaired)")
+  }
+
   @Test("A name that a filter may drop as binary is refused", arguments: ["\\xff", "\\x00"])
   func binary(name: String) async throws {
     let result = try await run("put $'/t/\(name)' 1\nkeys /t/ | grep -a /t/ | each k del $k")
