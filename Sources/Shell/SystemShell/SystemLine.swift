@@ -38,8 +38,11 @@ package struct SystemLine: Sendable {
   /// False for a plain `> FILE`, but true for `> FILE && PROGRAM`.
   package var runsPrograms: Bool { !isFileRedirection || outline.commands.count > 1 }
 
+  /// True for a path that keeps nothing of what is written to it. Linux has ordinary files in /dev/shm.
+  package static func isDevice(_ path: String) -> Bool { path.hasPrefix("/dev/") && !path.hasPrefix("/dev/shm/") }
+
   /// True if `>` or `>>` names anything but a device.
-  package var writesFile: Bool { outline.commands.flatMap { $0.targets() }.contains { !$0.text.hasPrefix("/dev/") } }
+  package var writesFile: Bool { outline.commands.flatMap { $0.targets() }.contains { !Self.isDevice($0.text) } }
 
   /// The words after `>`.
   package var replacedTargets: [SystemToken] { outline.commands.flatMap { $0.targets(onlyReplaced: true) } }

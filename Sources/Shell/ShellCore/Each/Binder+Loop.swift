@@ -96,7 +96,7 @@ extension Binder {
 extension CommandTable.Parsed {
   fileprivate func checkIsRepeatable(for name: String, _ variables: Variables, at word: Word) throws(ShellError) {
     if let line = systemLine {
-      for file in line.replacedTargets where !(file.path(with: variables) ?? file.text).hasPrefix("/dev/") {
+      for file in line.replacedTargets where !SystemLine.isDevice(file.path(with: variables) ?? file.text) {
         // `checkDestinations` compares the names that come from the item. It can't know what the line itself sets.
         let names = line.variableNames(in: file)
         if names.contains(name), !names.contains(where: line.sets), !line.source(of: file).hasPrefix(">(") { continue }

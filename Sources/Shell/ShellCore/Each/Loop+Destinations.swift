@@ -67,7 +67,7 @@ extension CommandTable.Parsed {
       }
     }
     let keys = replacedKey(in: session).map { [Destination.key($0)] } ?? []
-    return keys + files.filter { !$0.hasPrefix("/dev/") }.map { .file(resolvedPath($0)) }
+    return keys + files.filter { !SystemLine.isDevice($0) }.map { .file(resolvedPath($0)) }
   }
 
   private func replacedKey(in session: Session) -> [UInt8]? {

@@ -9,7 +9,7 @@ import SystemShell
 extension SystemLine {
   /// The files that the line writes with `>` and, unless `onlyReplaced` is true, with `>>`. Devices are left out.
   func files(with variables: Variables, onlyReplaced: Bool = false) -> [String] {
-    paths(with: variables, onlyReplaced: onlyReplaced).filter { !$0.hasPrefix("/dev/") }
+    paths(with: variables, onlyReplaced: onlyReplaced).filter { !Self.isDevice($0) }
   }
 
   /// The targets of `>` and `>>`, including devices, with their variables expanded.
@@ -72,7 +72,7 @@ extension SystemLine {
     guard isFileRedirection, let first = commands.first else { return false }
     return first.targets().compactMap { $0.path(with: variables) }.contains { path in
       // Give up on devices, and on names that the system shell may expand further.
-      if path.hasPrefix("/dev/") || path.contains(where: "~*?[{".contains) { return false }
+      if Self.isDevice(path) || path.contains(where: "~*?[{".contains) { return false }
       let isDirectory = access(path + "/", F_OK) == 0
       if isDirectory { return true }
       let exists = access(path, F_OK) == 0

@@ -297,7 +297,7 @@ struct LoopMistakeTests {
     "--run-let runs checks, and nothing that may act",
     arguments: [
       ("grep -q paid", 1), ("grep -q paid > %/f", 0), ("sh -c false", 0), ("grep paid >& %/f$empty", 0),
-      ("sort -o %/absent/f", 0),
+      ("sort -o %/absent/f", 0), ("grep -q paid > /dev/null", 1), ("grep -q free > /dev/shm/absent/f", 0),
       ("grep free && sh -c false", 0),
     ])
   func checks(pipeline: String, status: Int32) async throws {
