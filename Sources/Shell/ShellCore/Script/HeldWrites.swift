@@ -58,7 +58,8 @@ package struct HeldWrites {
   }
 
   private func skippedFileError(_ file: String, at word: Word?) -> ShellError {
-    ShellError(
+    script.skippedSteps.isResultUnknown = true
+    return ShellError(
       "a dry run cannot read \(file)", cause: "the dry run skipped the step that writes this file",
       remedy:
         """

@@ -28,7 +28,8 @@ package struct SkippedSteps: Sendable {
   }
 
   private mutating func recordEffects(of line: SystemLine, _ variables: Variables) {
-    paths.formUnion(line.files(with: variables).map(resolvedPath))
+    let outputs = line.outline.commands.flatMap(\.outputArguments).compactMap { $0.path(with: variables) }
+    paths.formUnion((line.files(with: variables) + outputs.filter { !SystemLine.isDevice($0) }).map(resolvedPath))
     hasPrograms = hasPrograms || !line.isFileRedirection
   }
 

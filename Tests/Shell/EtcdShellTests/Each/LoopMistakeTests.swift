@@ -287,6 +287,20 @@ struct LoopMistakeTests {
     #expect(repaired.status == 0 && repaired.output.contains("-paid") && repaired.keys == Self.plans, "\(repaired)")
   }
 
+  @Test(
+    "A dry run doesn't take its list from a file that it hasn't written",
+    arguments: [
+      "keys /t/ > %/f", "keys /t/ | tee -a %/f", "!cp %/g %/f", "!sed -i s/a/b/ %/f", "!env sort -o %/f %/g",
+      "!curl -o %/f file:///g",
+    ])
+  func staleList(writer: String) async throws {
+    let result = try await run("\(writer)\n!cat %/f | each k del $k", writes: .dryRun(runsKeptPrograms: true))
+    #expect(result.status == 4 && result.errors.contains("cannot read f"), "\(result)")
+    #expect(result.errors.contains("not known") && !result.errors.contains("not change"), "\(result)")
+    let other = try await run("\(writer)\n!echo %/g | each k del $k", writes: .dryRun(runsKeptPrograms: true))
+    #expect(other.status == 0, "\(other)")
+  }
+
   @Test("A check that fails after a skipped step leaves the result of a dry run open")
   func checkAfterSkippedStep() async throws {
     let result = try await run("role add r\nrole list | grep r", writes: .dryRun(runsKeptPrograms: true))
