@@ -57,7 +57,7 @@ package struct SystemLine: Sendable {
   /// The first command of a line such as `cd build` or `X=1`, which changes nothing but its own shell, or the `cd` that
   /// ends a line such as `mkdir build && cd build`; otherwise nil.
   package var futileCommand: SystemCommand? {
-    let acting = commands.filter { !["exit", "true", "false", ":"].contains($0.name) }
+    let acting = commands.filter { !["exit", "true", "false", ":"].contains($0.name) || !$0.targets().isEmpty }
     if !writesFile, acting.allSatisfy(\.onlyChangesShell) { return acting.first }
     let firstChange = acting.firstIndex { ["cd", "pushd"].contains($0.name) && !$0.isInSubshell }
     return firstChange == acting.count - 1 ? acting.last : nil

@@ -36,7 +36,6 @@ struct FolderExport {
     }
     defer { lock.release() }
     let files = try folder.files(beside: keys, within: prefix)
-    try checkDeletion(of: files)
     // Check every path first, because the destination may contain a data directory, which must not be changed.
     let protectedFiles = invocation.session.node.protectedFiles
     for name in keys.map({ String(decoding: $0.key, as: UTF8.self) }) + files.others {
@@ -47,6 +46,7 @@ struct FolderExport {
         "export would replace or delete \(Quoting.quoted(path.utf8)), which an earlier item has written",
         remedy: "strip less of the names, so that each item has its own subdirectory", at: destination)
     }
+    try checkDeletion(of: files)
     if !files.others.isEmpty {
       try await invocation.confirm("delete the files \(files.sample.listed) in \(destination.shown)?")
     }

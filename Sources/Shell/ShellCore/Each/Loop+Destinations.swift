@@ -31,11 +31,7 @@ extension Loop {
           let (shown, remedy) =
             switch destination {
             case .key(let key): (Quoting.quoted(key), remedyForSharedKey(of: item))
-            case .file(let path):
-              (
-                "the file \(Quoting.quoted(path.utf8))",
-                ShellError.remedy(forSharedFile: #"$(echo "$\#(name)" | tr / _)"#)
-              )
+            case .file(let path): ("the file \(Quoting.quoted(path.utf8))", remedyForSharedFile(of: layer))
             }
           throw ShellError.badArguments(
             "\(shown) would be written for \(earlier.item.shown(in: session)), and replaced for \(item.shown(in: session))",
@@ -43,6 +39,17 @@ extension Loop {
         }
       }
     }
+  }
+
+  private func remedyForSharedFile(of layer: CommandTable.Parsed) -> String {
+    // An export's own file is private, unlike one after `>`.
+    guard layer.command.name == "export", layer.systemLine == nil else {
+      return ShellError.remedy(forSharedFile: #"$(echo "$\#(name)" | tr / _)"#)
+    }
+    return """
+      save all keys with one `export`, without `each`; or name the files after short items, as in \
+      `ls /t | cut -d/ -f3 | each t export /t/$t/ $t.ndjson`
+      """
   }
 
   func remedyForSharedKey(of item: Item) -> String {

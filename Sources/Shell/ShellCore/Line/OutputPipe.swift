@@ -167,9 +167,14 @@ struct OutputPipe: Sendable {
     if status == 1, RunningLoop.current?.runsFile == false, let last = line.commands.last,
       last.isPredicate || SystemLine.jsonTools.contains(last.decidingName)
     {
+      // After `|| true`, put would fail on the empty output.
+      let remedy =
+        context.feedsPut
+        ? "to change only the values that match, list their keys with `grep -l TEXT DIR`"
+        : "to search many values, use `grep TEXT DIR`; to continue after a \"no\", add `|| true`"
       throw ShellError(
         "exit status 1", cause: "\(last.decidingName) has this status for \"no\", which may be a failed check",
-        remedy: "to search many values, use `grep TEXT DIR`; to go on after a \"no\", add `|| true`", at: sign)
+        remedy: remedy, at: sign)
     }
     // At the prompt, add no message: the program has printed its own, or its status only means "not found". A `put`
     // that stores the pipeline has a message of its own.

@@ -92,6 +92,13 @@ struct LoopMistakeTests {
       ":set hex on\nkeys /t/ | grep /b/ | each k del $k", "--hex=false",
       ":set hex on\nkeys /t/ --hex=false | grep /b/ | each k del $k", "/t/a/plan=free"
     ),
+    (
+      "keys /t/ | each k get $k | grep paid | put $k", "grep -l TEXT DIR",
+      "grep -l paid /t | each k get $k | tr a A | put $k", "/t/a/plan=free /t/b/plan=pAid"
+    ),
+    (
+      "ls /t | each t export $t %/f", "cut -d/ -f3", "ls /t | cut -d/ -f3 | each t export /t/$t/ %/$t.ndjson", plans
+    ),
     ("ls /t | each t export $t %/f", "replaced for /t/b/", "ls /t | each t export $t", plans),
     ("keys /t/ | each k get $k | grep paid", "grep TEXT DIR", "keys /t/ | each k get $k | grep paid || true", plans),
     (
@@ -126,6 +133,7 @@ struct LoopMistakeTests {
       ("put /n 1\nls /t | each t get /n | sed s/^/1/ | put /n", "/n=111 \(plans)"),
       ("!printf 'x\\nx\\n' | each h cp /t/a/plan /$h", "\(plans) /x=free"),
       ("let out = echo /dev/null\nkeys /t/ | each k get $k > $out", plans),
+      ("!cd %/ && : > f\n!test -f %/f", plans),
       ("ls /t/a$empty | each k del $k", "/t/b/plan=paid"),
       ("keys /t/ | each k get $k >> %/f\nput /all < %/f", "/all=freepaid \(plans)"),
       (
