@@ -90,7 +90,7 @@ private struct Transfer {
         let names = page.map { new + $0.key.dropFirst(old.count) }
         let targets = try await lookup.targets(among: names, at: revision, by: invocation)
         for (kv, name) in zip(page, names) {
-          if let loop, !loop.claim(.key(Array(name)), isMove: isMove) { try await refuseReplacing(name, in: loop) }
+          if let loop, try !loop.claim(.key(Array(name)), isMove: isMove) { try await refuseReplacing(name, in: loop) }
           trace.add(kv.value, at: name)
           let source = KeyChange(key: kv.key, old: kv)  // The source's deletion. A copy uses only its condition.
           let target = KeyChange(

@@ -41,7 +41,7 @@ struct FolderExport {
     for name in keys.map({ String(decoding: $0.key, as: UTF8.self) }) + files.others {
       let path = "\(folder.path)/\(name)"
       try protectedFiles.checkWrite(to: path)
-      guard RunningLoop.current?.claim(.file(path)) == false else { continue }
+      guard try RunningLoop.current?.claim(.file(path)) == false else { continue }
       throw ShellError.badArguments(
         "export would replace or delete \(Quoting.quoted(path.utf8)), which an earlier item has written",
         remedy: "strip less of the names, so that each item has its own subdirectory", at: destination)

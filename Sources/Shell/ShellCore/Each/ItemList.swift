@@ -49,6 +49,8 @@ final class ItemList: Sendable {
 
   /// The memory for an item apart from its bytes, with the room that a growing array keeps in reserve.
   static let overhead = 256
+  /// A listing's text and the filter's output grow together, and each may take three times its size meanwhile.
+  private static let copiesOfText = 6
 
   /// Counts against the memory that is free now.
   static func newMeter() -> InputMeter {
@@ -73,7 +75,7 @@ final class ItemList: Sendable {
 
   func add(excluded key: Data) { add(bytes: key.count + Self.overhead) { $0.excluded.insert(HashedKey(key)) } }
 
-  func add(text: [UInt8]) { if isListing { add(bytes: text.count) { $0.text += text } } }
+  func add(text: [UInt8]) { if isListing { add(bytes: text.count * Self.copiesOfText) { $0.text += text } } }
 
   /// Records that the first lines of a text are headings.
   func add(headings count: Int, of text: [UInt8]) {

@@ -16,8 +16,9 @@ extension Loop {
   /// they find them, with `RunningLoop.claim`.
   package func checkDestinations(of items: [Item], in session: Session) async throws {
     guard items.count > 1, sample.layers.contains(where: \.mayReplaceResult) else { return }
-    var writers: [Destination: (item: Item, reads: Bool)] = [:]
-    for item in items {
+    // By hash and position, so that this fits in the room that the list has reserved for each item.
+    var writers: [Int: (position: Int, reads: Bool)] = [:]
+    for (position, item) in items.enumerated() {
       try Task.checkCancellation()
       session.changeVariables { $0.bind(name, to: item) }
       for layer in (try? session.line(of: self).validCommand().layers) ?? [] {
@@ -25,16 +26,16 @@ extension Loop {
         let source = layer.storesPipeline ? layer.inner?.words(from: session.viewpoint, withTimes: false).first : nil
         for destination in await layer.destinations(in: session) {
           let reads = source.map { .key($0.bytes) } == destination
-          guard let earlier = writers.updateValue((item, reads), forKey: destination), earlier.item.bytes != item.bytes,
-            !(reads && earlier.reads)
-          else { continue }
+          guard let writer = writers.updateValue((position, reads), forKey: destination.hashValue) else { continue }
+          let earlier = items[writer.position]
+          if earlier.bytes == item.bytes || (reads && writer.reads) { continue }
           let (shown, remedy) =
             switch destination {
             case .key(let key): (Quoting.quoted(key), remedyForSharedKey(of: item))
             case .file(let path): ("the file \(Quoting.quoted(path.utf8))", remedyForSharedFile(of: layer))
             }
           throw ShellError.badArguments(
-            "\(shown) would be written for \(earlier.item.shown(in: session)), and replaced for \(item.shown(in: session))",
+            "\(shown) would be written for \(earlier.shown(in: session)), and replaced for \(item.shown(in: session))",
             cause: "`each` runs the rest of the line once for each item; it has not run any command", remedy: remedy)
         }
       }

@@ -1,5 +1,7 @@
 import EtcdAPI
 import Keyspace
+import Platform
+import ShellInput
 import ShellLanguage
 import Synchronization
 
@@ -15,8 +17,7 @@ package final class RunningLoop: Sendable {
   private let outer = current
   private let loop: Loop
   private let item = Mutex(Item.placeholder)
-  /// The item that has written each key or file.
-  private let writers = Mutex<[Destination: [UInt8]]>([:])
+  private let claims = Mutex(Claims())
 
   package init(_ loop: Loop, exclusions own: ListingExclusions?) {
     self.loop = loop
@@ -51,10 +52,28 @@ package final class RunningLoop: Sendable {
 
   /// Records that the current item copies or moves a value there. Returns false if an earlier item has done so. A
   /// sourced file's copies don't count, because it may use one key for one item after the other.
-  package func claim(_ destination: Destination, isMove: Bool = false) -> Bool {
+  package func claim(_ destination: Destination, isMove: Bool = false) throws(ShellError) -> Bool {
     guard isMove || !runsFile else { return true }
     let item = item.withLock { $0.bytes }
-    let earlier = writers.withLock { $0.updateValue(item, forKey: destination) }
-    return (outer?.claim(destination, isMove: isMove) ?? true) && (earlier == nil || earlier == item)
+    let isFree = try claims.withLock { claims throws(ShellError) in try claims.add(destination, for: item) }
+    return try (outer?.claim(destination, isMove: isMove) ?? true) && isFree
+  }
+}
+
+/// The item that has written each key or file. It holds hashes, because one item may copy millions of keys.
+private struct Claims {
+  /// The memory for an entry, with the room that a growing dictionary needs.
+  private static let entrySize = 64
+
+  private var writers: [Int: Int] = [:]
+  private var meter = InputMeter(
+    "the list of keys that the loop has written", limit: .store,
+    remedy: "use several loops, or one command without `each`")
+
+  /// Returns false if another item has written there.
+  mutating func add(_ destination: Destination, for item: [UInt8]) throws(ShellError) -> Bool {
+    try meter.add(bytes: Self.entrySize)
+    let earlier = writers.updateValue(item.hashValue, forKey: destination.hashValue)
+    return earlier == nil || earlier == item.hashValue
   }
 }
