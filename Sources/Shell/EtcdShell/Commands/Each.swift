@@ -25,8 +25,8 @@ extension Command {
       all changes to keys at once, unless the command has --yes. `undo` reverts all items, and `let` stores a line for
       each.
 
-      Writes, copies and exports of an item leave out the keys that the listing has excluded. A command that would
-      change such a key in a listed directory is refused.
+      Writes, copies and exports of an item leave out the keys that match the listing's --exclude. Any other command
+      is refused if it would change an excluded key that the listing saw in a listed directory.
 
       An item must not replace what an earlier one has moved. Outside a sourced file, the same holds for cp, >, export
       and `| put`, except in `get /n | … | put /n`. >> joins values without a separator.

@@ -31,8 +31,9 @@ package struct Item: Sendable {
 final class ItemList: Sendable {
   struct Contents {
     var items: [Item] = []
-    /// The patterns of `--exclude`, and the keys that they have left out.
+    /// The patterns of `--exclude`, the prefix that was read, and the keys that they have left out.
     var exclusions: [KeyPattern] = []
+    var prefix = Data()
     var excluded: KeySet = []
     /// The text that the listing has given to a filter, and the lines of it that are headings.
     var text: [UInt8] = []
@@ -71,7 +72,12 @@ final class ItemList: Sendable {
 
   func add(_ item: Item) { add(bytes: item.bytes.count + Self.overhead) { $0.items.append(item) } }
 
-  func record(exclusions: [KeyPattern]) { state.withLock { $0.contents.exclusions = exclusions } }
+  func record(exclusions: [KeyPattern], under prefix: Data) {
+    state.withLock { state in
+      state.contents.exclusions = exclusions
+      state.contents.prefix = prefix
+    }
+  }
 
   func add(excluded key: Data) { add(bytes: key.count + Self.overhead) { $0.excluded.insert(HashedKey(key)) } }
 

@@ -5,6 +5,8 @@ import Keyspace
 /// The `--exclude` of a loop's listing, which also holds for the loop's commands wherever they work on an item.
 package struct ListingExclusions: Sendable {
   private let patterns: [KeyPattern]
+  /// The beginning of the keys that the listing has read.
+  private let listedPrefix: Data
   /// The keys that the listing has left out.
   private let excluded: SortedKeys
   private let listed: SortedKeys
@@ -13,6 +15,7 @@ package struct ListingExclusions: Sendable {
   init?(of listing: ItemList.Contents) {
     if listing.exclusions.isEmpty { return nil }
     patterns = listing.exclusions
+    listedPrefix = listing.prefix
     excluded = SortedKeys(listing.excluded.lazy.map(\.data))
     listed = SortedKeys(listing.items.lazy.map { Data($0.bytes) })
   }
@@ -34,7 +37,9 @@ package struct ListingExclusions: Sendable {
   /// names its keys on purpose, such as an archive beside the items.
   private func standsForItem(_ range: KeyRange) -> Bool {
     // A source such as `du` or a plain `grep` lists no names, so any range of its keys may stand for an item.
-    if listed.isEmpty { return !range.isSingleKey && excluded.first(in: range) != nil }
+    if listed.isEmpty {
+      return !range.isSingleKey && (range.key.starts(with: listedPrefix) || excluded.first(in: range) != nil)
+    }
     if listsName(in: range) { return true }
     let key = range.key
     return key.indices.contains { index in

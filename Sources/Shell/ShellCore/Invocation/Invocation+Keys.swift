@@ -27,18 +27,20 @@ extension Invocation {
     if let exclusions {
       filter.exclusions += exclusions.patterns
       let list = feedsLoop ? ItemList.current : nil
-      list?.record(exclusions: exclusions.patterns)
+      list?.record(exclusions: exclusions.patterns, under: prefix(at: index))
       filter.didExclude = { key in
         exclusions.recordExcluded(key)
         list?.add(excluded: key)
       }
     }
-    filter.exclusions += loopExclusions
+    if index == 0 { filter.exclusions += loopExclusions }
     return filter
   }
 
   /// The filter of a command that selects keys with one argument.
-  package var filter: KeyFilter { filter(at: patterns.keys.first ?? 0) }
+  package var filter: KeyFilter {
+    filter(at: patterns.keys.first ?? command.parameters.firstIndex { $0.isKey || $0.kind == .directory } ?? 0)
+  }
 
   /// The key relative to the session's directory if a person reads the output, and otherwise the full key.
   ///

@@ -209,6 +209,8 @@ struct LoopMistakeTests {
         "put /t/a/c/x 1\nput /t/a/c/keep 1\ndel /t/a/c/x\nls /t %e | each t revert -r $t/c --rev 4",
         "/t/a/c/keep=1 /t/a/c/x=1 \(plans)"
       ),
+      ("put /t/a/keep 1\ngrep free /t --rev 2 %e | cut -d/ -f3 | each t del -r /t/$t", "/t/a/keep=1 /t/b/plan=paid"),
+      ("put /c/a/keep 1\ngrep free /t %e | cut -d/ -f3 | each t del -r /c/$t", plans),
       ("put /c/a/keep 1\nls /t %e | cut -d/ -f3 | each t del -r /c/$t", plans),
     ])
   func excludedLater(lines: String, keys: String) async throws {
