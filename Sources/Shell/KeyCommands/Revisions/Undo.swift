@@ -37,17 +37,17 @@ extension Command {
         "there is nothing to undo \(otherClusters.isEmpty ? "in this session" : "on this cluster")",
         cause: cause, remedy: log.hasForgottenWrites ? nil : "use `revert KEY` to restore a key's previous value")
     }
+    if write.obstacle == .forgotten {  // Even --partial would undo only an arbitrary end of the loop.
+      throw ShellError(
+        "`\(write.title)` cannot be undone", cause: "the loop ran more than \(Journal.loopDepth) commands that wrote",
+        remedy: "find the revision before the loop with `log KEY`, and use `revert --prefix PREFIX --rev REVISION`")
+    }
     var retryAsPartial: [SuggestedCommand] { invocation.correctedLines(adding: [isPartial.flag]) }
     if let obstacle = write.obstacle, !invocation[isPartial] {  // Something prevents a complete undo.
       let remedy =
         write.commits.isEmpty
         ? "add --partial to leave this command's changes in place, so that the next `undo` applies to the command before it"
         : "add --partial to undo only the key changes that etcd confirmed"
-      if obstacle == .forgotten {
-        throw ShellError(
-          "`\(write.title)` cannot be undone", cause: "the loop ran more than \(Journal.loopDepth) commands that wrote",
-          remedy: "find the revision before the loop with `log KEY`, and use `revert --prefix PREFIX --rev REVISION`")
-      }
       if obstacle == .irreversible {
         throw ShellError(
           "`\(write.title)` cannot be undone",

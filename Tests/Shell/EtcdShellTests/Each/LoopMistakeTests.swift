@@ -4,6 +4,7 @@ import Foundation
 import TestSupport
 import Testing
 
+@testable import Keyspace
 @testable import ShellCore
 @testable import ShellTestSupport
 
@@ -285,6 +286,20 @@ struct LoopMistakeTests {
     #expect(try await run(lines).keys == "/first=1 \(Self.plans)")
     let mixed = try await run("!printf 'put $k 1\\nlease grant 60\\n' > %/f\nkeys /t/ | each k source %/f\nundo")
     #expect(mixed.status != 0 && mixed.errors.contains("cannot be undone"), "\(mixed)")
+  }
+
+  @Test("A loop that the journal has not kept whole is not undone", arguments: ["undo", "undo --partial"])
+  func forgottenLoop(line: String) async throws {
+    let stage = try Stage(on: EtcdNode.boot())
+    let journal = stage.session.withWriteLog { $0.journal }
+    await journal.grouping(as: "each") {
+      for _ in 0..<Journal.loopDepth { journal.add(RecordedWrite(title: "put")) }
+      await stage.run("put /k 1")
+    }
+    let outcome = await stage.run(line)
+    #expect(outcome.status != 0 && outcome.errors.contains("revert --prefix"), "\(outcome)")
+    #expect(try await stage.contents().keys.contains("/k"))
+    await stage.session.end()
   }
 
   @Test(
