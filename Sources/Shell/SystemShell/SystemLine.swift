@@ -41,8 +41,7 @@ package struct SystemLine: Sendable {
   /// True for a path that keeps nothing of what is written to it. Linux has ordinary files in /dev/shm.
   package static func isDevice(_ path: String) -> Bool { path.hasPrefix("/dev/") && !path.hasPrefix("/dev/shm/") }
 
-  /// True if `>` or `>>` names anything but a device.
-  package var writesFile: Bool { outline.commands.flatMap { $0.targets() }.contains { !Self.isDevice($0.text) } }
+  package var writesFile: Bool { outline.commands.contains(where: \.writesFile) }
 
   /// The words after `>`.
   package var replacedTargets: [SystemToken] { outline.commands.flatMap { $0.targets(onlyReplaced: true) } }
@@ -57,7 +56,7 @@ package struct SystemLine: Sendable {
   /// The first command of a line such as `cd build` or `X=1`, which changes nothing but its own shell, or the `cd` that
   /// ends a line such as `mkdir build && cd build`; otherwise nil.
   package var futileCommand: SystemCommand? {
-    let acting = commands.filter { !["exit", "true", "false", ":"].contains($0.name) || !$0.targets().isEmpty }
+    let acting = commands.filter { !["exit", "true", "false", ":"].contains($0.name) || $0.writesFile }
     if !writesFile, acting.allSatisfy(\.onlyChangesShell) { return acting.first }
     let firstChange = acting.firstIndex { ["cd", "pushd"].contains($0.name) && !$0.isInSubshell }
     return firstChange == acting.count - 1 ? acting.last : nil
@@ -102,6 +101,9 @@ package struct SystemLine: Sendable {
 }
 
 extension SystemCommand {
+  /// True if `>` or `>>` names anything but a device.
+  fileprivate var writesFile: Bool { targets().contains { !SystemLine.isDevice($0.text) } }
+
   fileprivate var onlyChangesShell: Bool {
     if isInSubshell || words.isEmpty { return false }
     // `eval` may run anything, and `read` waits for a line. Without operands, most of the others print their state.

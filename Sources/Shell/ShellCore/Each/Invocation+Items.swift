@@ -70,7 +70,8 @@ extension Invocation {
   /// Throws if the filter has kept a key and dropped the directory of the same name, which `-r` would change anyway.
   private func checkDroppedDirectories(of listing: ItemList.Contents, keeping items: [Item]) throws(ShellError) {
     let writer = loop?.sample.layers.first { $0.effects.contains(.writesKeys) && $0.flags[Scope.directory] }
-    guard let writer else { return }
+    // The loop's sample has the placeholder for its item. A longer name, such as `/cache$k`, is another directory.
+    guard let writer, writer.words.first?.bytes == Item.placeholder.bytes else { return }
     var dropped = Set(listing.items.lazy.filter { $0.kind == .directory }.map(\.bytes))
     for item in items { dropped.remove(item.bytes) }
     let slash = [DirectoryPath.separator]

@@ -48,8 +48,8 @@ extension Loop {
       return ShellError.remedy(forSharedFile: #"$(echo "$\#(name)" | tr / _)"#)
     }
     return """
-      save all keys with one `export`, without `each`; or name the files after short items, as in \
-      `ls /t | cut -d/ -f3 | each t export /t/$t/ $t.ndjson`
+      save all keys with one `export`, without `each`; or shorten the items, as with `| cut -d/ -f3`, and give \
+      each its own file, as in `export /t/$t/ $t.ndjson`
       """
   }
 

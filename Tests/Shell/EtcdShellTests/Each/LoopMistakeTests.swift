@@ -30,6 +30,7 @@ struct LoopMistakeTests {
 
   /// A line, a part of its error, the repair that the error offers, and the keys after that.
   private static let mistakes = [
+    ("!cd %/ || true 2>/dev/null", "no effect", "!cd %/ && ls > /dev/null", plans),
     ("keys $empty | each k del $k", "every key", "keys '' | each k del $k", ""),
     ("keys /t/a$empty | each k del $k", "is empty", "keys /t/a | each k del $k", "/t/b/plan=paid"),
     ("cd /t\ncd $empty\nls | each k rm -r $k", "last `cd`", "cd /t\nls | each k rm -r $k", ""),
@@ -135,6 +136,7 @@ struct LoopMistakeTests {
       ("!printf 'x\\nx\\n' | each h cp /t/a/plan /$h", "\(plans) /x=free"),
       ("let out = echo /dev/null\nkeys /t/ | each k get $k > $out", plans),
       ("!cd %/ && : > f\n!test -f %/f", plans),
+      ("put /t/a 1\nput /c/t/a/x 1\nls /t | grep -v '/$' | each t rm -r /c$t\ndel /t/a", plans),
       ("ls /t/a$empty | each k del $k", "/t/b/plan=paid"),
       ("keys /t/ | each k get $k >> %/f\nput /all < %/f", "/all=freepaid \(plans)"),
       (
