@@ -5,31 +5,41 @@ import ShellLanguage
 
 extension Invocation {
   /// Leaves out the keys that the loop's listing has excluded, as if the command had that `--exclude` too. This applies
-  /// if it selects many keys for a write, through a variable or a `cd` within the loop.
+  /// to each argument that selects many keys for a write, through a variable or a `cd` within the loop.
   mutating func spareExcludedKeys(of loop: RunningLoop) async throws {
     guard loop.hasExclusions, command.effects.contains(.writesKeys) || selectsForWrite,
       let first = command.parameters.first, first.isKey || first.kind == .directory,
-      selectsMany || flags[Scope.directory] || first.isPrefix,
       command.flags.contains(where: { $0.name == Scope.exclusions.flag.name })
     else { return }
-    guard words.first?.valueParts.isEmpty == false || (isFirstNameRelative && loop.hasChangedDirectory) else { return }
-    let prefix = prefix(at: 0)
-    let inherited = loop.exclusions.flatMap { $0.patterns(for: prefix) }
-    if inherited.isEmpty { return }
+    let hasScope = flags[Scope.prefix] || flags[Scope.directory] || first.isPrefix
+    let followsCD = hasRelativeName && loop.hasChangedDirectory
+    for index in 0..<(command.takesSeveralNames ? max(1, words.count) : 1) {
+      let hasVariable = words.dropFirst(index).first?.valueParts.isEmpty == false
+      guard hasScope || isPattern(at: index), hasVariable || followsCD else { continue }
+      loopExclusions[index] = try await inheritedPatterns(at: index, from: loop.exclusions)
+    }
+  }
+
+  /// Nil if the argument selects no excluded key. Throws if it selects nothing else, and is no item.
+  private func inheritedPatterns(at index: Int, from listings: [ListingExclusions]) async throws -> [KeyPattern]? {
+    let prefix = prefix(at: index)
+    let inherited = listings.flatMap { $0.patterns(for: prefix) }
+    if inherited.isEmpty { return nil }
 
     let range = KeyRange(prefix: prefix)
     let found = try await survey(range, excluding: inherited)
     // Without a filter, a range is deleted in one request. The history has keys that the survey doesn't see.
-    guard found.hasExcluded || command.group == .revisions else { return }
-    let named = KeyRange(key: directory(at: 0))
-    let coversItem = loop.exclusions.contains { $0.listsName(in: range) || $0.listsName(in: named) }
+    guard found.hasExcluded || command.group == .revisions else { return nil }
+    let named = KeyRange(key: directory(at: index))
+    let coversItem = listings.contains { $0.listsName(in: range) || $0.listsName(in: named) }
     if found.hasExcluded, !found.hasOthers, !coversItem {  // An empty result would pass for the named keys.
       throw ShellError.badArguments(
         "\(quoted(prefix)) has no keys but those that the loop's listing has excluded",
-        remedy: "if you mean the excluded keys, name them in a line of their own, outside this loop", at: words.first)
+        remedy: "if you mean the excluded keys, name them in a line of their own, outside this loop",
+        at: words.dropFirst(index).first)
     }
-    loopExclusions = inherited
     session.note(Warning("the loop leaves out the keys that its listing has excluded", repetition: .once))
+    return inherited
   }
 
   /// Reads the names again, because the command may see other keys than the listing: it runs later, and may have `--rev`.

@@ -33,7 +33,7 @@ extension Invocation {
         list?.add(excluded: key)
       }
     }
-    if index == 0 { filter.exclusions += loopExclusions }
+    if let inherited = loopExclusions[index] { filter.exclusions += inherited }
     return filter
   }
 

@@ -33,12 +33,12 @@ package struct Invocation: Arguments, Sendable {
   /// The filters of the arguments that are patterns, by position.
   var patterns: [Int: KeyFilter] = [:]
   var exclusions: Exclusions?
-  /// The patterns that the command takes over from the listing of a surrounding loop.
-  var loopExclusions: [KeyPattern] = []
+  /// The patterns that each argument takes over from the listing of a surrounding loop, by position.
+  var loopExclusions: [Int: [KeyPattern]] = [:]
   /// True if the check for a mistyped first key is postponed until that key turns out to be missing.
   var isFirstNameUnchecked = false
-  /// True if the first word is missing or has no leading slash, so that it depends on the session's directory.
-  let isFirstNameRelative: Bool
+  /// True if a selecting word is missing or has no leading slash, so that it depends on the session's directory.
+  let hasRelativeName: Bool
   private let release = ServerRelease()
   /// The pipe, file or view that gets the output, if any. It is passed on to commands and programs that this one runs.
   package let divertedOutput: Console?
@@ -53,7 +53,7 @@ package struct Invocation: Arguments, Sendable {
   ) {
     command = parsed.command
     words = parsed.words(from: viewpoint, withTimes: session.isTypedAtPrompt)
-    isFirstNameRelative = !viewpoint.directory.isEmpty && parsed.words.first?.bytes.first != DirectoryPath.separator
+    hasRelativeName = !viewpoint.directory.isEmpty && parsed.hasRelativeName
     wordsBeforeDashes = parsed.wordsBeforeDashes
     context = parsed.context
     nesting = parsed.nesting
@@ -152,5 +152,12 @@ package struct Invocation: Arguments, Sendable {
   /// The key or directory argument at `index`, or the session's directory if that argument was omitted.
   package func directory(at index: Int) -> Data {
     Data(index < words.count ? words[index].bytes : viewpoint.directory)
+  }
+}
+
+extension CommandTable.Parsed {
+  fileprivate var hasRelativeName: Bool {
+    let names = command.takesSeveralNames ? words[...] : words.prefix(1)
+    return names.isEmpty || names.contains { $0.bytes.first != DirectoryPath.separator }
   }
 }

@@ -232,6 +232,14 @@ struct LoopMistakeTests {
     #expect(result.status == 0 && result.output.contains("/t/a/plan") && !result.output.contains("keep"), "\(result)")
   }
 
+  @Test("Each name of rm has the exclusions of its own keys", arguments: ["ls /t", "grep free /t"])
+  func severalNames(listing: String) async throws {
+    let puts = ["/c/a/keep", "/t/a/c/keep", "/t/a/c/x", "/t/a/d/keep", "/t/a/d/x"].map { "put \($0) 1\n" }.joined()
+    let loop = "\(listing) --exclude keep | cut -d/ -f3 | grep a | each t rm -r /c/$t /t/$t/c /t/$t/d"
+    let result = try await run(puts + loop, in: .prompt)
+    #expect(result.status == 0 && result.keys == "/t/a/c/keep=1 /t/a/d/keep=1 \(Self.plans)", "\(result)")
+  }
+
   @Test("A directory's own key is no item, and a read sees excluded keys")
   func placeholder() async throws {
     #expect(try await run("put /t/ 1\nls /t --exclude a | each k rm -r $k").keys == "/t/=1 /t/a/plan=free")
