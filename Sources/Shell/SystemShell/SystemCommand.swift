@@ -49,21 +49,6 @@ package struct SystemCommand: Sendable {
 
   package var onlyChecks: Bool { isPredicate || Self.harmlessPrograms.contains(decidingName) }
 
-  /// The files that a few common programs write. Of any other program, the text doesn't tell.
-  package var outputArguments: [SystemToken] {
-    guard let call = nestedCalls.last, let program = call.first?.programName else { return [] }
-    let arguments = call.dropFirst()
-    func value(of flag: String) -> [SystemToken] { Array(arguments.drop { $0.text != flag }.dropFirst().prefix(1)) }
-    return switch program {
-    case "tee": arguments.filter { !$0.text.hasPrefix("-") }
-    case "cp", "mv": Array(arguments.suffix(1))
-    case "sed" where arguments.contains { $0.text.hasPrefix("-i") }: Array(arguments.suffix(1))
-    case "curl", "sort": value(of: "-o")
-    case "wget": value(of: "-O")
-    default: []
-    }
-  }
-
   /// The call, and those that it leads to: `sudo -u me xargs rm`, `xargs rm` and `rm`.
   package var nestedCalls: [ArraySlice<SystemToken>] {
     var calls: [ArraySlice<SystemToken>] = []

@@ -17,6 +17,15 @@ extension SystemLine {
     outline.commands.flatMap { $0.targets(onlyReplaced: onlyReplaced) }.compactMap { $0.path(with: variables) }
   }
 
+  /// The first argument or input of the line's programs that is the name of a regular file.
+  func existingFile(with variables: Variables) -> String? {
+    let words = outline.commands.flatMap { $0.call.dropFirst() + $0.redirections.map(\.target) }
+    return words.compactMap { $0.path(with: variables) }.first { path in
+      var status = stat()
+      return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+    }
+  }
+
   /// The file of a line that is only `> FILE` or `>> FILE`; nil if the system shell might read its name differently.
   ///
   /// - Parameter isForBash: true for a line that was written for Bash, which matches the name against files and splits

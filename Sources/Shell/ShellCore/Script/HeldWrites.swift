@@ -35,10 +35,7 @@ package struct HeldWrites {
     }
     for file in parsed.filesToRead {
       if script.skippedSteps.writes(file.text) { throw skippedFileError(file.shown, at: file) }
-      guard script.skippedSteps.hasPrograms else { continue }
-      let message =
-        "\(file.shown) may be out of date, because the dry run skipped a program that might change the file"
-      try session.warn(Warning(message, at: file))
+      if script.skippedSteps.hasPrograms { try warnOfStaleFile(file.shown, at: file) }
     }
     return false
   }
@@ -50,11 +47,20 @@ package struct HeldWrites {
     guard settings.writes.isDryRun else { return false }
     if isCaptured, settings.writes.runsKeptPrograms, !line.writesFile {
       if let file = script.skippedSteps.file(namedIn: line) { throw skippedFileError(file, at: nil) }
+      if script.skippedSteps.hasActingPrograms, let file = line.existingFile(with: session.variables) {
+        script.skippedSteps.hasDoubtfulInput = true
+        try warnOfStaleFile(Quoting.quoted(file.utf8), at: nil)
+      }
       return false
     }
     script.skippedSteps.add(line, session.variables)
     reportSkipped(name)
     return true
+  }
+
+  private func warnOfStaleFile(_ file: String, at word: Word?) throws(ShellError) {
+    let message = "\(file) may be out of date, because the dry run skipped a program that might change the file"
+    try session.warn(Warning(message, at: word))
   }
 
   private func skippedFileError(_ file: String, at word: Word?) -> ShellError {
@@ -123,6 +129,8 @@ package struct HeldWrites {
   private func showDifferences(in overlay: OverlayEtcd, isFailed: Bool, _ show: ShowDifferences) async throws {
     let (changes, rewrittenCount, revisions) = try await overlay.differences()
     show(changes, revisions)
+    // A stale list may be the only reason why nothing changes.
+    if changes.isEmpty, script.skippedSteps.hasDoubtfulInput { script.skippedSteps.isResultUnknown = true }
     if script.skippedSteps.isResultUnknown {
       printJSONOutcome([
         "dry run": .flag(true), "incomplete": .flag(true), "left out": .count(script.skippedSteps.count),

@@ -10,6 +10,10 @@ package struct SkippedSteps: Sendable {
   package private(set) var hasPrograms = false
   /// True if a skipped step was to give a list or a stored value.
   var isResultUnknown = false
+  /// True if a skipped line had more than checks and filters that write no file.
+  private(set) var hasActingPrograms = false
+  /// True if a program has run on a file that such a line may have been meant to change.
+  var hasDoubtfulInput = false
   private var paths: Set<String> = []
 
   package var fileCount: Int { paths.count }
@@ -28,8 +32,8 @@ package struct SkippedSteps: Sendable {
   }
 
   private mutating func recordEffects(of line: SystemLine, _ variables: Variables) {
-    let outputs = line.outline.commands.flatMap(\.outputArguments).compactMap { $0.path(with: variables) }
-    paths.formUnion((line.files(with: variables) + outputs.filter { !SystemLine.isDevice($0) }).map(resolvedPath))
+    paths.formUnion(line.files(with: variables).map(resolvedPath))
+    if !line.outline.commands.allSatisfy(\.onlyChecks) { hasActingPrograms = true }
     hasPrograms = hasPrograms || !line.isFileRedirection
   }
 

@@ -323,17 +323,18 @@ struct LoopMistakeTests {
   }
 
   @Test(
-    "A dry run doesn't take its list from a file that it hasn't written",
+    "A dry run doesn't conclude from a stale file that nothing would change",
     arguments: [
-      "keys /t/ > %/f", "keys /t/ | tee -a %/f", "!cp %/g %/f", "!sed -i s/a/b/ %/f", "!env sort -o %/f %/g",
-      "!curl -o %/f file:///g",
+      ("keys /t/ > %/f", "/none", 4), ("!cp %/g %/f", "/none", 4), ("keys /t/ | tee %/f", "/none", 4),
+      ("!cp %/f %/g", "/t/a/plan", 0), ("!test -s %/f && echo found", "/none", 0),
     ])
-  func staleList(writer: String) async throws {
-    let result = try await run("\(writer)\n!cat %/f | each k del $k", writes: .dryRun(runsKeptPrograms: true))
-    #expect(result.status == 4 && result.errors.contains("cannot read f"), "\(result)")
-    #expect(result.errors.contains("not known") && !result.errors.contains("not change"), "\(result)")
-    let other = try await run("\(writer)\n!echo %/g | each k del $k", writes: .dryRun(runsKeptPrograms: true))
-    #expect(other.status == 0, "\(other)")
+  func staleList(skipped: String, content: String, status: Int32) async throws {
+    let folder = TemporaryFolder()
+    try folder.write(content, to: "f")
+    let lines = "\(skipped)\n!cat %/f | each k del $k".replacing("%/", with: folder.path + "/")
+    let result = try await run(lines, writes: .dryRun(runsKeptPrograms: true))
+    #expect(result.status == status && result.errors.contains("not known") == (status == 4), "\(result)")
+    #expect(result.errors.contains("out of date") == (skipped.contains("cp") || skipped.contains("tee")), "\(result)")
   }
 
   @Test("A check that fails after a skipped step leaves the result of a dry run open")
