@@ -31,6 +31,8 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
   public static let database = SizeLimit(mebibytes: (store.bytes / 2) >> 20)
   /// For one message from a server, which is received, decoded and printed as a whole.
   public static let response = SizeLimit(mebibytes: (heap.bytes / 4) >> 20)
+  /// For a command's output that becomes a value or a list. It is copied while it grows, and again when it is used.
+  public static let capturedOutput = SizeLimit(mebibytes: min(standard.bytes, heap.bytes / 8) >> 20)
 
   /// Like ``store``, but for a backup or a result that is added to what the process already holds.
   public static func remaining() -> SizeLimit {

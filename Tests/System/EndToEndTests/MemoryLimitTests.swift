@@ -22,7 +22,7 @@
 
     @Test("A list that doesn't fit in memory is refused before each runs a command")
     func list() async throws {
-      let output = try await bash("small --nodes 1 -c '!seq 2000000 | each k put /$k 1'")
+      let output = try await bash("small --nodes 1 -c '!seq 1000000 | each k put /$k 1'")
       #expect(output.status == 3 && output.text.isEmpty && output.errorText.contains("too large"), "\(output)")
     }
 

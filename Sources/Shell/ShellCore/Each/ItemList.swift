@@ -55,7 +55,7 @@ final class ItemList: Sendable {
 
   /// Counts against the memory that is free now.
   static func newMeter() -> InputMeter {
-    InputMeter("the list for `each`", limit: .remaining(), remedy: "select fewer items")
+    InputMeter("the list for `each`", limit: .remaining(), remedy: "list fewer items, also before any filter")
   }
 
   private let state = Mutex(State())

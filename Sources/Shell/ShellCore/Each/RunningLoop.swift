@@ -63,7 +63,7 @@ package final class RunningLoop: Sendable {
 /// The item that has written each key or file. It holds hashes, because one item may copy millions of keys.
 private struct Claims {
   /// The memory for an entry, with the room that a growing dictionary needs.
-  private static let entrySize = 64
+  private static let entrySize = 128
 
   private var writers: [Int: Int] = [:]
   private var meter = InputMeter(

@@ -14,8 +14,7 @@ package final class KeptResult: Console.Sink {
     var itemsEnd = 0
   }
 
-  /// Like a response, the output is copied while it grows and when it is used, which a small heap must allow for.
-  package static let limit = SizeLimit.response.bytes < SizeLimit.standard.bytes ? SizeLimit.response : .standard
+  package static let limit = SizeLimit.capturedOutput
 
   private let state = Mutex(State())
   private let errors: Console
