@@ -71,7 +71,7 @@ extension Invocation {
   private func checkDroppedDirectories(of listing: ItemList.Contents, keeping items: [Item]) throws(ShellError) {
     let writer = loop?.sample.layers.first { $0.effects.contains(.writesKeys) && $0.flags[Scope.directory] }
     // The loop's sample has the placeholder for its item. A longer name, such as `/cache$k`, is another directory.
-    guard let writer, writer.words.first?.bytes == Item.placeholder.bytes else { return }
+    guard let writer, writer.selectingWords.contains(where: { $0.bytes == Item.placeholder.bytes }) else { return }
     var dropped = Set(listing.items.lazy.filter { $0.kind == .directory }.map(\.bytes))
     for item in items { dropped.remove(item.bytes) }
     let slash = [DirectoryPath.separator]

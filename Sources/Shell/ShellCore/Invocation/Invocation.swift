@@ -156,8 +156,10 @@ package struct Invocation: Arguments, Sendable {
 }
 
 extension CommandTable.Parsed {
+  /// The words that select keys, without a destination or a value.
+  var selectingWords: ArraySlice<Word> { command.takesSeveralNames ? words[...] : words.prefix(1) }
+
   fileprivate var hasRelativeName: Bool {
-    let names = command.takesSeveralNames ? words[...] : words.prefix(1)
-    return names.isEmpty || names.contains { $0.bytes.first != DirectoryPath.separator }
+    words.isEmpty || selectingWords.contains { $0.bytes.first != DirectoryPath.separator }
   }
 }

@@ -168,6 +168,8 @@ struct LoopMistakeTests {
   func droppedDirectory(command: String) async throws {
     let refused = try await run("put /t/a 1\nls /t | grep -vx /t/a/ | each t \(command) -r $t")
     #expect(refused.errors.contains("two loops") && refused.keys.hasPrefix("/t/a/plan=free /t/a=1 /t/b"), "\(refused)")
+    let second = try await run("put /t/a 1\nls /t | grep -v '/$' | each t rm -r /t/b $t", in: .prompt)
+    #expect(second.errors.contains("two loops") && second.keys == refused.keys, "\(second)")
     let repaired = try await run(
       """
       put /t/a 1
