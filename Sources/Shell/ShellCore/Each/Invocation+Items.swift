@@ -21,8 +21,13 @@ extension Invocation {
     }
     try checkFormatForFilter(isListing: list.isListing)
     let (result, trace) = try await ItemList.$current.withValue(list) {
-      try await captureInner(as: "the list for `each`", isExact: true, ifTooLarge: "select fewer items")
+      try await captureInner(as: "the list for `each`", isExact: true, ifTooLarge: ItemList.remedyForSize)
         ?? { throw unknownInDryRun("the items of `each`") }()
+    }
+    if session.script.skippedSteps.hasActingPrograms, let inner,
+      inner.command.runsSystemLine || inner.systemLine?.existingFile(with: session.variables) != nil
+    {
+      session.script.skippedSteps.hasDoubtfulList = true
     }
     willPrint(variables: [trace])  // For a `let` around the whole line.
 

@@ -53,9 +53,11 @@ final class ItemList: Sendable {
   /// A listing's text and the filter's output grow together, and each may take three times its size meanwhile.
   private static let copiesOfText = 6
 
+  static let remedyForSize = "list fewer items, also before any filter"
+
   /// Counts against the memory that is free now.
   static func newMeter() -> InputMeter {
-    InputMeter("the list for `each`", limit: .remaining(), remedy: "list fewer items, also before any filter")
+    InputMeter("the list for `each`", limit: .remaining(), remedy: remedyForSize)
   }
 
   private let state = Mutex(State())

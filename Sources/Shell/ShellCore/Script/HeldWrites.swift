@@ -48,7 +48,6 @@ package struct HeldWrites {
     if isCaptured, settings.writes.runsKeptPrograms, !line.writesFile {
       if let file = script.skippedSteps.file(namedIn: line) { throw skippedFileError(file, at: nil) }
       if script.skippedSteps.hasActingPrograms, let file = line.existingFile(with: session.variables) {
-        script.skippedSteps.hasDoubtfulInput = true
         try warnOfStaleFile(Quoting.quoted(file.utf8), at: nil)
       }
       return false
@@ -130,7 +129,11 @@ package struct HeldWrites {
     let (changes, rewrittenCount, revisions) = try await overlay.differences()
     show(changes, revisions)
     // A stale list may be the only reason why nothing changes.
-    if changes.isEmpty, script.skippedSteps.hasDoubtfulInput { script.skippedSteps.isResultUnknown = true }
+    if changes.isEmpty, script.skippedSteps.hasDoubtfulList, !script.skippedSteps.isResultUnknown {
+      script.skippedSteps.isResultUnknown = true
+      console.writeErrorLine(
+        "a skipped program may change the list for `each`; run that program first, and preview the rest of the script")
+    }
     if script.skippedSteps.isResultUnknown {
       printJSONOutcome([
         "dry run": .flag(true), "incomplete": .flag(true), "left out": .count(script.skippedSteps.count),

@@ -12,8 +12,8 @@ package struct SkippedSteps: Sendable {
   var isResultUnknown = false
   /// True if a skipped line had more than checks and filters that write no file.
   private(set) var hasActingPrograms = false
-  /// True if a program has run on a file that such a line may have been meant to change.
-  var hasDoubtfulInput = false
+  /// True if a loop's list came from a program or a file, which such a line may have been meant to change.
+  var hasDoubtfulList = false
   private var paths: Set<String> = []
 
   package var fileCount: Int { paths.count }

@@ -339,6 +339,17 @@ struct LoopMistakeTests {
     #expect(result.errors.contains("out of date") == (skipped.contains("cp") || skipped.contains("tee")), "\(result)")
   }
 
+  @Test(
+    "Only a list from outside the cluster is in doubt after a skipped program",
+    arguments: [
+      ("!cat %/se*.etch | tr -d ' ' | each k del $k", 4), ("keys /t/ | grep -f %/setup.etch | each k del $k", 4),
+      ("keys /t/ | grep none | each k del $k", 0), ("let v = !cat %/setup.etch", 0),
+    ])
+  func doubtfulList(line: String, status: Int32) async throws {
+    let result = try await run("!date\n\(line)", writes: .dryRun(runsKeptPrograms: true))
+    #expect(result.status == status && result.errors.contains("run that program first") == (status == 4), "\(result)")
+  }
+
   @Test("A check that fails after a skipped step leaves the result of a dry run open")
   func checkAfterSkippedStep() async throws {
     let result = try await run("role add r\nrole list | grep r", writes: .dryRun(runsKeptPrograms: true))
