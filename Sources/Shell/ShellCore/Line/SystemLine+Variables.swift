@@ -37,7 +37,8 @@ extension SystemLine {
       name.variables.allSatisfy({ variables.values[$0.name] != nil })  // The shell itself sets others, such as PWD.
     else { return nil }
     let path = name.expanded(with: variables)
-    let specialCharacters = !isForBash ? "~" : name.variables.isEmpty ? "~*?[{" : "~*?[{ \t\n"
+    var specialCharacters = "~"
+    if isForBash { specialCharacters += name.variables.isEmpty ? "*?[{" : "*?[{ \t\n" }
     return path.contains(where: specialCharacters.utf8.contains) ? nil : String(validating: path, as: UTF8.self)
   }
 
