@@ -18,6 +18,9 @@ static const struct ManualPageFile files[] = {
   {"scripts", page {
 #embed "../../etch/etch.docc/scripts.md"
     , 0}},
+  {"language", page {
+#embed "../../etch/etch.docc/language.md"
+    , 0}},
   {"results", page {
 #embed "../../etch/etch.docc/results.md"
     , 0}},

@@ -29,7 +29,13 @@ struct ScriptInput: LineInput {
     let next = try await reader.peekWords { _ in true }  // The first words of the next line.
     if let piped {
       let firstWordAfterComments = try await reader.peekWords { $0.first?.hasPrefix("#") == false }?.first
-      if let firstWordAfterComments, !beginsCommand(firstWordAfterComments) { return self }
+      if let firstWordAfterComments, !beginsCommand(firstWordAfterComments) {
+        guard Word(firstWordAfterComments).isAssignment, try await piped.hasMore() else { return self }
+        throw ShellError(
+          "the next line may be this command's input or an assignment, and data is piped to etch too",
+          remedy: "move the assignment before the command; or give the input with `< FILE`",
+          status: ExitStatus.invalidInput)
+      }
       if try await piped.hasMore() { return piped }
     }
     // The next line is data unless it is a command or a comment. A single word is always data: it may be a password.

@@ -99,8 +99,12 @@ package struct ScriptRunner {
     if isBatched, case .own = kind, await add(line, to: &batch, &outcome) { return }
     if !batch.isEmpty { await send(&batch, &outcome) }
     guard !outcome.isOver, begin(statement, &outcome) else { return }
-    if echoes, interpreter != nil || !runbook.mayBePassword(line, of: kind) {
-      echo(kind.pasted == nil ? line : session.line(statement))
+    // A password may look like an assignment.
+    let mayBePassword =
+      echoes
+      && (runbook.mayBePassword(line, of: kind) || (runbook.mayPrecedePassword && statement.words[0].isAssignment))
+    if echoes, interpreter != nil || !mayBePassword {
+      echo(kind.unwrapped == nil ? line : session.line(statement))
     }
     outcome.isInEtcdctlLine = kind.isForEtcdctl
     defer { outcome.isInEtcdctlLine = false }

@@ -9,7 +9,7 @@ extension Command {
     details: """
       Specify a command, a group of commands such as @keys, or the name of a manual page. Any other text is looked up in
       the glossary and searched for in the commands and the manual, as in `help quorum` or `help certificate expiry`.
-      To read one section of a page, add words from its heading, as in `help scripts variables`.
+      To read one section of a page, add words from its heading, as in `help language variables`.
       You can also look up a flag (`help --ssh`), a setting (`help pager`), the code of a health finding
       (`help slow-disk`), or the pasted text of an error from etcd (`help "etcdserver: no leader"`).
 

@@ -11,14 +11,19 @@ extension ScriptReader {
   /// - Parameter beforeWaiting: called before the script waits for more input.
   package convenience init(name: String, file: InputFile, beforeWaiting: @escaping @Sendable () -> Void) {
     let size = Self.size(of: file.descriptor)
-    self.init(name: name, size: size) { _ in
+    // Bash passes a long here-document as a regular file, which it has deleted.
+    var status = stat()
+    let isNamedFile = size != nil && fstat(file.descriptor, &status) == 0 && status.st_nlink > 0
+    self.init(name: name, size: size, isNamedFile: isNamedFile) { _ in
       try await file.next(beforeWaiting: beforeWaiting)
     } hasArrived: {
       file.hasPiece
     } makeCopy: {
       guard let size else { return nil }
       let offset = Mutex(lseek(file.descriptor, 0, SEEK_CUR))
-      return ScriptReader(name: name, size: size) { _ in offset.withLock { file.piece(at: &$0) } }
+      return ScriptReader(name: name, size: size, isNamedFile: isNamedFile) { _ in
+        offset.withLock { file.piece(at: &$0) }
+      }
     }
   }
 

@@ -26,6 +26,8 @@ package final class ScriptReader: LineInput {
   package let isTyped: Bool
   /// The number of bytes; nil if this isn't a regular file.
   package let size: Int?
+  /// True unless the lines are typed, or come from a regular file with a name. See `Statement.mayBeGenerated`.
+  private let mayBeGenerated: Bool
   /// Returns a second reader for the same lines; nil for a pipe, which can be read only once. Call it before reading.
   package let makeCopy: @Sendable () -> ScriptReader?
   private let state: Mutex<State>
@@ -38,7 +40,7 @@ package final class ScriptReader: LineInput {
   ///   - more: returns the next bytes; nil at the end. `prompt` is set when a command asks for a raw line.
   ///   - hasArrived: true if `more` would not have to wait for the writer of a pipe.
   package init(
-    name: String, isTyped: Bool = false, size: Int? = nil,
+    name: String, isTyped: Bool = false, size: Int? = nil, isNamedFile: Bool = false,
     more: @escaping @Sendable (_ prompt: String?) async throws -> [UInt8]?,
     dropTypedAhead: @escaping @Sendable () -> Void = {}, hasArrived: @escaping @Sendable () -> Bool = { false },
     makeCopy: @escaping @Sendable () -> ScriptReader? = { nil }
@@ -49,6 +51,7 @@ package final class ScriptReader: LineInput {
     self.name = name
     self.isTyped = isTyped
     self.size = size
+    mayBeGenerated = !isTyped && !isNamedFile
     self.more = more
     state = Mutex(State(tokenizer: Tokenizer(isTyped: isTyped), decoder: isTyped ? nil : TextFileReader(name: name)))
   }
@@ -81,7 +84,7 @@ package final class ScriptReader: LineInput {
   /// Returns the next statement; nil at the end.
   package func nextStatement() async throws -> Statement? {
     while true {
-      let (statement, isDone) = try state.withLock { state throws(ShellError) in try Self.step(&state) }
+      let (statement, isDone) = try state.withLock { state throws(ShellError) in try step(&state) }
       if statement != nil || isDone { return statement }
       try await fill()
     }
@@ -89,7 +92,7 @@ package final class ScriptReader: LineInput {
 
   /// Returns the next statement if it needs no more input.
   package func bufferedStatement() throws(ShellError) -> Statement? {
-    try state.withLock { state throws(ShellError) in try Self.step(&state).statement }
+    try state.withLock { state throws(ShellError) in try step(&state).statement }
   }
 
   /// Reads more input until a statement is complete. Returns nil instead of waiting for the writer of a pipe.
@@ -102,7 +105,13 @@ package final class ScriptReader: LineInput {
     return nil
   }
 
-  private static func step(_ state: inout State) throws(ShellError) -> (statement: Statement?, isDone: Bool) {
+  private func step(_ state: inout State) throws(ShellError) -> (statement: Statement?, isDone: Bool) {
+    var result = try Self.tokenize(&state)
+    result.statement?.mayBeGenerated = mayBeGenerated
+    return result
+  }
+
+  private static func tokenize(_ state: inout State) throws(ShellError) -> (statement: Statement?, isDone: Bool) {
     if state.tokenizer.hasFatalError { return (nil, true) }
     var position = state.position
     defer { state.position = position }

@@ -33,3 +33,12 @@ public enum Numbers {
     return duration
   }
 }
+
+extension Int64 {
+  /// Reads a decimal integer. Nil if it has a leading zero, because Bash would take it for an octal one.
+  package init?(shellInteger text: ArraySlice<UInt8>) {
+    let digits = text.drop(while: "+-".utf8.contains)
+    guard digits.count <= 1 || digits.first != UInt8(ascii: "0") else { return nil }
+    self.init(String(decoding: text, as: UTF8.self))
+  }
+}

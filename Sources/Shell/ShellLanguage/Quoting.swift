@@ -20,6 +20,10 @@ public enum Quoting {
 
   /// Quotes a word, but keeps its variables outside single quotes, so that they expand when the result is parsed.
   public static func quoted(_ word: Word) -> String {
+    // Other quotes would change the meaning of these words.
+    if let source = word.quotedSource, word.isAssignment || !word.expansions.isEmpty {
+      return String(decoding: source, as: UTF8.self)
+    }
     if word.variableParts.isEmpty { return quoted(word.bytes) }
     if word.origin == .bare { return word.text }
     var result = ""

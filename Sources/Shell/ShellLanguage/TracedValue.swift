@@ -45,6 +45,12 @@ package struct TracedValue: Sendable, Equatable {
     isSecret || (evidence != .none && !bytes.isEmpty && bytes.elementsEqual(text))
   }
 
+  /// A part of the value, which is as secret as the whole. Nil if there is nothing to trace.
+  package func part(_ part: [UInt8]) -> TracedValue? {
+    guard !bytes.isEmpty, evidence != .none || !sourceKeys.isEmpty else { return nil }
+    return TracedValue(part, evidence: evidence, sourceKeys: sourceKeys)
+  }
+
   /// True if the value stands in the place of a secret, as when a CI system passes an unset password.
   package var isEmptySecret: Bool { evidence != .none && bytes.isEmpty }
 }

@@ -6,6 +6,7 @@ extension Word {
       self = words[words.startIndex]
       return
     }
+    guard words.allSatisfy(\.expansions.isEmpty) else { return nil }
     self.init([], origin: .quoted)
     for index in words.indices {
       if index > words.startIndex { bytes.append(UInt8(ascii: " ")) }
@@ -23,6 +24,16 @@ extension Word {
     return (String(decoding: bytes[..<equals], as: UTF8.self), part(equals + 1..<bytes.count))
   }
 
+  /// True for `NAME=VALUE` as a shell reads it: the name and the `=` were typed, and have no quotes.
+  package var isAssignment: Bool {
+    guard origin == .bare || origin == .quoted, !isFromCommandLine else { return false }
+    let source = quotedSource ?? bytes
+    let name = source.prefix(while: Word.isNameCharacter)
+    if source.dropFirst(name.count).elementsEqual("==".utf8) { return false }  // It is rather a password in Base64.
+    return source.dropFirst(name.count).first == UInt8(ascii: "=") && Word.isVariableName(name)
+      && bytes.starts(with: source[...name.count]) && valueParts.isEmpty
+  }
+
   /// A range of the word's bytes, with the variables that it contains.
   package func part(_ range: Range<Int>) -> Word {
     var word = self
@@ -31,13 +42,18 @@ extension Word {
       let kept = part.clamped(to: range)
       return kept.lowerBound - range.lowerBound..<kept.upperBound - range.lowerBound
     }
+    word.expansions = expansions.filter { $0.range.clamped(to: range) == $0.range }.map { expansion in
+      var moved = expansion
+      moved.range = expansion.range.lowerBound - range.lowerBound..<expansion.range.upperBound - range.lowerBound
+      return moved
+    }
     return word
   }
 
   /// The word as a user would type it. Quoted parts stay quoted, so that they don't become operators or patterns.
   package var sourceText: String {
     if template == .json || template == .jsonWithBareVariables { return text }
-    guard variableParts.isEmpty else { return Quoting.quoted(self) }
+    guard variableParts.isEmpty, expansions.isEmpty, !isAssignment else { return Quoting.quoted(self) }
     if origin == .bare || activeSymbols.isEmpty { return Quoting.quoted(bytes, always: origin != .bare) }
     // Quote the text between the unquoted symbols, such as wildcards: `'my app/'*`.
     var text = ""

@@ -63,8 +63,13 @@ extension Word {
     }
   }
 
-  /// The positions of all symbols, except those in the values of variables.
+  /// The positions of all symbols, except those in expansions and in the values of variables.
   private var symbolPositions: [Int] {
-    bytes.indices.filter { index in Self.isSymbol(bytes[index]) && !valueParts.contains { $0.contains(index) } }
+    var parts = (valueParts + expansions.map(\.range)).sorted { $0.lowerBound < $1.lowerBound }[...]
+    return bytes.indices.filter { index in
+      guard Self.isSymbol(bytes[index]) else { return false }
+      parts = parts.drop { $0.upperBound <= index }
+      return parts.first?.contains(index) != true
+    }
   }
 }

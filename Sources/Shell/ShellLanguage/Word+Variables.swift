@@ -16,39 +16,6 @@ extension Word {
     return found
   }
 
-  /// Replaces `$NAME` and `${NAME}` by the values of the variables. Any other `$` stays.
-  ///
-  /// The word's ``origin`` changes, so that a variable's value is never taken for a flag, an operator or a keyword.
-  ///
-  /// - Parameters:
-  ///   - references: the word's ``references``, which the caller has already needed to check the names.
-  ///   - keepsJSON: if the word is JSON, escapes the values so that it remains valid JSON.
-  public mutating func replace(
-    _ references: [Reference], keepingJSON keepsJSON: Bool = false, by value: (_ name: String) -> [UInt8]
-  ) throws(ShellError) {
-    if variableParts.isEmpty { return }
-    if bytes.contains(where: Self.isSymbol) { rememberBareSymbols() }  // Typed wildcards must stay active.
-    var json = keepsJSON && isJSONWithVariables ? JSONFiller() : nil
-    var result: [UInt8] = []
-    var position = 0
-    for (name, place) in references {
-      let before = bytes[position..<place.lowerBound]
-      json?.advance(past: before)
-      let plain = value(name)
-      let filled = try json?.replacement(for: plain, of: name, before: bytes[place.upperBound...], in: self) ?? plain
-      result += before
-      valueParts.append(result.count..<result.count + filled.count)
-      result += filled
-      position = place.upperBound
-    }
-    if let first = references.first, origin != .hereDocument {
-      origin = first.place.lowerBound == 0 ? .variable : .quoted
-    }
-    if !references.isEmpty, position == bytes.count { endsBare = false }  // The word ends with a variable's value.
-    bytes = result + bytes[position...]
-    variableParts = []
-  }
-
   /// Finds the ``variableParts`` of a template, and turns `\$` into `$`. JSON keeps its `\\`, even before a `$`.
   public mutating func enableTemplateVariables() {
     guard let template = template.take(), template != .string else { return }
@@ -76,14 +43,26 @@ extension Word {
 
   /// True if the word is JSON, or lines of JSON, once its variables are replaced. It must contain a `"`, so `[$host]`
   /// counts as text.
-  var isJSONWithVariables: Bool {
-    guard JSONExtent.begins(with: bytes.trimmed.first), bytes.contains(UInt8(ascii: "\"")) else { return false }
-    var sample = bytes  // Try 0 for each variable, because it is valid both as a JSON value and inside a string.
-    for (_, place) in references.reversed() { sample.replaceSubrange(place, with: [UInt8(ascii: "0")]) }
+  package var isJSONWithVariables: Bool {
+    guard JSONExtent.begins(with: bytes.trimmed.first) else { return false }
+    var sample = bytes(withZeroAt: references.map(\.place) + expansions.map(\.range))
+    guard sample.contains(UInt8(ascii: "\"")) else { return false }
     if endsBare, sample.last == UInt8(ascii: ";") { sample.removeLast() }  // It ends a request in a transaction.
     if JSONExtent.resemblesJSON(sample) { return true }
     return origin == .hereDocument
       && sample.split(separator: UInt8(ascii: "\n")).allSatisfy { JSONExtent.resemblesJSON(Array($0)) }
+  }
+
+  /// A 0 is valid both as a JSON value and inside a string.
+  private func bytes(withZeroAt places: [Range<Int>]) -> [UInt8] {
+    var result: [UInt8] = []
+    var position = 0
+    for place in places.sorted(by: { $0.lowerBound < $1.lowerBound }) {
+      result += bytes[position..<place.lowerBound]
+      result.append(UInt8(ascii: "0"))
+      position = place.upperBound
+    }
+    return result + bytes[position...]
   }
 
   /// The start of a variable's name at the end of the word, after its `$` or `${`. Nil if there is none.

@@ -18,7 +18,7 @@ public struct Word: Sendable, Equatable {
   /// The rarely used properties. They are boxed, and nil for most words, which makes words cheaper to copy.
   private var marks: Marks.Box?
 
-  private struct Marks: Sendable, Equatable {
+  struct Marks: Sendable, Equatable {
     indirect enum Box: Equatable { case of(Marks) }
 
     var quotedSource: [UInt8]?
@@ -26,6 +26,9 @@ public struct Word: Sendable, Equatable {
     var tracedValues: [TracedValue] = []
     var variableName: String?
     var variableParts: [Range<Int>] = []
+    var expansions: [ExpansionPlace] = []
+    var hasNull = false
+    var revision: Int64?
     var valueParts: [Range<Int>] = []
     var itemParts: [ItemPart] = []
     var bareSymbols: [Bool]?
@@ -35,7 +38,7 @@ public struct Word: Sendable, Equatable {
   /// The source text after an operator, which may be for the system shell.
   package struct FollowingText: Sendable, Equatable {
     /// Keeps the marks small, which are copied for each word with a quote or a variable.
-    fileprivate indirect enum Box: Equatable { case of(FollowingText) }
+    indirect enum Box: Equatable { case of(FollowingText) }
 
     /// Up to the end of the statement's last word.
     package var words: ArraySlice<UInt8>
@@ -54,7 +57,7 @@ public struct Word: Sendable, Equatable {
     set { unboxedMarks.followingText = newValue.map(FollowingText.Box.of) }
   }
 
-  private var unboxedMarks: Marks {
+  var unboxedMarks: Marks {
     get { if case .of(let marks)? = marks { marks } else { Marks() } }
     set { marks = newValue == Marks() ? nil : .of(newValue) }
   }
@@ -77,6 +80,35 @@ public struct Word: Sendable, Equatable {
     get { if case .of(let marks)? = marks { marks.variableParts } else { [] } }
     set { unboxedMarks.variableParts = newValue }
   }
+
+  /// A `$(…)`, `$((…))` or `${NAME:-…}`, whose source text is a part of ``bytes`` until it is replaced.
+  package struct ExpansionPlace: Sendable, Equatable {
+    package var range: Range<Int>
+    /// True inside double quotes.
+    package let isQuoted: Bool
+    /// The position of the `$` in the input.
+    package var line: Int
+    package var column: Int
+
+    package init(range: Range<Int>, isQuoted: Bool, line: Int, column: Int) {
+      self.range = range
+      self.isQuoted = isQuoted
+      self.line = line
+      self.column = column
+    }
+  }
+
+  /// They are no part of the ``variableParts``.
+  package var expansions: [ExpansionPlace] {
+    get { if case .of(let marks)? = marks { marks.expansions } else { [] } }
+    set { unboxedMarks.expansions = newValue }
+  }
+
+  /// True if a pipeline's `null` is the whole word, or a segment of it.
+  package var hasNull: Bool { if case .of(let marks)? = marks { marks.hasNull } else { false } }
+
+  /// The revision of the command whose result is the whole word.
+  package var revision: Int64? { if case .of(let marks)? = marks { marks.revision } else { nil } }
 
   /// The ranges of ``bytes`` that variables have filled. They are data, whatever characters they contain.
   public var valueParts: [Range<Int>] {
@@ -113,11 +145,11 @@ public struct Word: Sendable, Equatable {
   /// Set for a text with a `$` that has its own rules for variables, such as JSON or a here-document.
   public var template: Template?
 
-  /// False if no `$` in the word can stand for a variable.
+  /// False if no `$` in the word can stand for a variable or an expansion.
   public var mayHaveVariables: Bool {
     if template != nil { return true }
     guard case .of(let marks)? = marks else { return false }
-    return !marks.variableParts.isEmpty
+    return !marks.variableParts.isEmpty || !marks.expansions.isEmpty
   }
 
   public enum Template: Sendable {

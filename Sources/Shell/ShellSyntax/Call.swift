@@ -34,6 +34,11 @@ package indirect enum Call: Sendable {
     }
   }
 
+  /// The commands of every `$(…)`, at any depth.
+  package var substitutions: [Substitution] {
+    commands.flatMap(\.substitutions).flatMap { [$0] + $0.call.substitutions }
+  }
+
   /// The words up to the first pipe or redirection.
   package var leadingWords: [Word] {
     guard case .wrapper(let command, let inner) = self else { return first.words }
@@ -81,6 +86,9 @@ package struct SimpleCommand: Sendable {
   package internal(set) var redirections = Redirections([])
   /// An operator among the arguments that can't begin a pipe or redirection where it stands.
   var strayOperator: StrayOperator?
+  /// The trees of the words' ``Word/expansions``, by the positions in ``ownWords``. A word with an error has none.
+  package internal(set) var expansions: [Int: [Expansion]] = [:]
+  package internal(set) var substitutions: [Substitution] = []
   /// What the ``TextRule``s have found, in their order.
   package internal(set) var problems: [Problem] = []
 
@@ -93,6 +101,14 @@ package struct SimpleCommand: Sendable {
   }
 
   package var arguments: ArraySlice<Word> { words[nameCount...] }
+
+  /// The words that etch expands, which include the file after `<`. The system shell reads its line itself, and an alias
+  /// is read when it is used.
+  var ownWords: [Word] {
+    let skipsArguments = command?.runsSystemLine == true || command?.syntax == .definition
+    let own = skipsArguments ? Array(words[..<nameCount]) : words
+    return redirections.input?.file.map { own + [$0] } ?? own
+  }
 
   /// The line that the system shell runs for `!`, a pipe or a redirection; nil if there is none.
   package var systemLine: SystemLine? {

@@ -8,6 +8,9 @@ package protocol Grammar: Sendable {
   func beginsCommand(_ word: String) -> Bool
   /// True if the word needs or accepts a subcommand, as `lease` does.
   func hasSubcommands(_ word: String) -> Bool
+  /// The commands that have no name: `NAME=VALUE`, and a program in `$(…)`.
+  var variableCommand: any CommandSyntax { get }
+  var programCommand: any CommandSyntax { get }
   /// The command's arguments that are neither flags nor their values.
   func operands(of command: SimpleCommand) -> [Operand]
 }
@@ -84,11 +87,15 @@ package enum ArgumentSyntax: Sendable {
   case definition
   /// Follows a pipe, and its last words are a command that it runs for each item: `each`.
   case loop
+  /// The single word `NAME=VALUE`.
+  case variable
+  /// A program and its arguments, which etch expands: `date +%F` in `$(date +%F)`.
+  case program
 
   package var takesCommand: Bool {
     switch self {
     case .wrapper, .assignment, .quotation, .comparisons, .loop: true
-    case .usual, .programAfterDashes, .requests, .literal, .definition: false
+    case .usual, .programAfterDashes, .requests, .literal, .definition, .variable, .program: false
     }
   }
 }

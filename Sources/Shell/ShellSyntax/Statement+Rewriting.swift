@@ -21,7 +21,8 @@ extension Statement {
   /// Removes `--yes`, because the user has not agreed to change the keys that the corrected statement selects.
   package func corrected(for error: ShellError) -> Statement? {
     guard let offset = error.missingSlashOffset,
-      let index = commandWords.lastIndex(where: { $0.line == error.line && $0.column == error.column }), index > 0
+      let index = commandWords.lastIndex(where: { $0.line == error.line && $0.column == error.column }), index > 0,
+      words[index].expansions.isEmpty
     else { return nil }
     var statement = self
     statement.words[index].bytes.insert(UInt8(ascii: "/"), at: offset)

@@ -6,6 +6,9 @@ public struct Statement: Sendable, Equatable {
   public var isBackground: Bool
   /// True for the command in a line that was written for Bash, whose quotes insert a variable without escapes.
   package var isForBash = false
+  /// True if a program may have written the line, with data in double quotes. A `$(…)` in that data must not run, and a
+  /// `$NAME` must not read the environment.
+  package var mayBeGenerated = false
   /// The first line of the statement, counted from 1.
   public var line: Int
   /// True if a comment follows whose `#` has no space after it, as in `put /color #ff0000`.

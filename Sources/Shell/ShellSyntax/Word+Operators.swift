@@ -21,6 +21,9 @@ extension Word {
   /// True for `&&`, `||` and `|` outside quotes.
   var joinsCommands: Bool { bytes.count <= 2 && isBare && valueParts.isEmpty && ["&&", "||", "|"].contains(text) }
 
+  /// True for JSON typed without outer quotes, the only word without expansions whose quoted source equals its bytes.
+  package var isUnquotedJSON: Bool { quotedSource == bytes && !endsBare && expansions.isEmpty }
+
   /// True if the word was typed with a backslash and a space or tab at its end.
   var endsInEscapedBlank: Bool {
     guard let last = bytes.last, RequestLine.isBlank(last), origin != .hereDocument else { return false }

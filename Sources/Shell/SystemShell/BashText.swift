@@ -9,7 +9,7 @@ public struct BashText {
   public private(set) var unquoted: [UInt8] = []
   /// Each `$NAME` and `${NAME}`.
   public private(set) var variables: [(name: String, isQuoted: Bool)] = []
-  /// The text of all other expansions, such as `$(date)`, `$1` and `$'\n'`.
+  /// The text of all other expansions, such as `$1` and `$'\n'`, except for a word's own ``Word/expansions``.
   public private(set) var expansions: [String] = []
   /// The characters that follow a backslash.
   public private(set) var escaped: Set<UInt8> = []
@@ -20,9 +20,11 @@ public struct BashText {
   private var isQuoted: Bool
 
   /// Reads the words as they were typed.
-  public init(_ words: ArraySlice<Word>) { self.init(words.typedText, isHereDocument: false) }
+  public init(_ words: ArraySlice<Word>) {
+    self.init(words.typedText, isHereDocument: false, skipsOwn: words.contains { !$0.expansions.isEmpty })
+  }
 
-  public init(_ text: [UInt8], isHereDocument: Bool) {
+  public init(_ text: [UInt8], isHereDocument: Bool, skipsOwn: Bool = false) {
     rest = text[...]
     isQuoted = isHereDocument
     while let byte = rest.popFirst() {
@@ -41,7 +43,12 @@ public struct BashText {
         isExpansion = true
       case UInt8(ascii: "$") where !isDollarLiteral:
         isExpansion = !readVariable()
-        if isExpansion { skipExpansion() }
+        if skipsOwn, let end = ExpansionExtent.end(in: text[start...]) {
+          rest = text[end...]
+          isExpansion = false
+        } else if isExpansion {
+          skipExpansion()
+        }
       default:
         if !isQuoted { unquoted.append(byte) }
         continue

@@ -1,3 +1,5 @@
+import ShellLanguage
+
 /// A line for the system shell: the text after `!`, `|` or `>`. That shell reads it; etch only finds its commands, its
 /// pipes and the files that it writes.
 package struct SystemLine: Sendable {
@@ -6,6 +8,9 @@ package struct SystemLine: Sendable {
     ".", "alias", "cd", "declare", "eval", "export", "let", "popd", "pushd", "read", "readonly", "set", "shift",
     "shopt", "source", "trap", "umask", "unset",
   ]
+
+  /// `command -p` finds `cat` even if the script has set a variable named PATH.
+  private static let copier = "command -p cat"
 
   package let text: String
   /// True if the line was generated for `> FILE` or `>> FILE`.
@@ -21,9 +26,19 @@ package struct SystemLine: Sendable {
 
   /// Creates the line for `> FILE` or `>> FILE`, which copies its standard input to that file.
   package init(redirection sign: String, to file: String) {
-    // `command -p` finds `cat` even if the script has set a variable named PATH.
-    self.init("command -p cat \(sign) \(file)")
+    self.init("\(Self.copier) \(sign) \(file)")
     isFileRedirection = true
+  }
+
+  /// The `> FILE` of a line that was generated for it.
+  package var redirectionText: String { String(text.dropFirst(Self.copier.count)) }
+
+  /// An argument that the system shell takes as it is.
+  package static func quoting(_ text: String) -> String {
+    let isPlain = !text.isEmpty && text.utf8.allSatisfy { Word.isNameCharacter($0) || "/-.:,+%@".utf8.contains($0) }
+    if isPlain { return text }
+    // By bytes, because a quote and a combining mark after it are one character.
+    return "'" + String(decoding: Array(text.utf8).replacing("'".utf8, with: #"'\''"#.utf8), as: UTF8.self) + "'"
   }
 
   /// The commands, apart from those that compute an argument.

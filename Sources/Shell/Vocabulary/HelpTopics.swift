@@ -67,7 +67,8 @@ package enum HelpTopics {
   package static let searchOnly: [Topic] = [
     ("tutorial quickstart introduction beginner install installation", ["getting-started"]),
     ("repl interactive keyboard keybindings", ["shell"]),
-    ("quoting escaping pipes redirection heredoc", ["scripts"]),
+    ("quoting escaping heredoc substitution", ["language"]),
+    ("pipes redirection", ["scripts"]),
     ("cron automation ci ready readiness wait retry", ["scripts"]),
     ("troubleshooting debugging runbook problem failure corruption skew", ["incidents", "health", "status"]),
     ("access security secure ssl https x509 certificate", ["access", "serving"]),

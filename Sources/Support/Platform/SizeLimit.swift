@@ -33,6 +33,10 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
   public static let response = SizeLimit(mebibytes: (heap.bytes / 4) >> 20)
   /// For a command's output that becomes a value or a list. It is copied while it grows, and again when it is used.
   public static let capturedOutput = SizeLimit(mebibytes: min(standard.bytes, heap.bytes / 8) >> 20)
+  /// For a statement with the values of its variables. A request is copied many times on its way to an embedded node.
+  public static let expandedText = SizeLimit(mebibytes: min(standard.bytes, heap.bytes / 16) >> 20)
+  /// For all variables of a session together.
+  public static let variables = SizeLimit(mebibytes: (heap.bytes / 4) >> 20)
 
   /// Like ``store``, but for a backup or a result that is added to what the process already holds.
   public static func remaining() -> SizeLimit {

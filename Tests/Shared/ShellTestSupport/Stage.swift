@@ -94,6 +94,14 @@ final class Stage: Sendable {
     return outcome(await Script(in: session, checksFirst: checksFirst).run([reader], showing: session.show))
   }
 
+  /// Runs lines from a file, as `-f` does.
+  @discardableResult
+  func runFile(_ lines: String) async throws -> Outcome {
+    try folder.write(placed(lines) + "\n", to: "script")
+    let reader = try ScriptReader.file(folder.file("script"))
+    return outcome(await Script(in: session).run([reader], showing: session.show))
+  }
+
   private func type(_ lines: String) async -> Int32 {
     do {
       let statements = try Tokenizer.statements(

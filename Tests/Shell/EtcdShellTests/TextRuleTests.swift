@@ -14,7 +14,8 @@ import Testing
   func rule(story: Story) async throws {
     let parser = CommandTable.standard.parser
     try await story.tell { line in
-      let problems = parser.parse(try parser.statements(in: line)[0]).commands.flatMap(\.problems)
+      let call = parser.parse(try parser.statements(in: line)[0])
+      let problems = (call.commands + call.substitutions.flatMap(\.call.commands)).flatMap(\.problems)
       guard let problem = problems.first else { return ["accepted"] }
       return "\(problem.rule) at column \(problem.error.column ?? 0): \(problem.error.text())".lines()
     }

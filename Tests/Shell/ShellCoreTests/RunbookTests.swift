@@ -13,7 +13,7 @@ struct RunbookTests {
 
   private static let foreignLines = [
     #"etcdctl del /a >>"$LOG""#, #"etcdctl del /a 2>"err.log""#, "etcdctl del /a; date", "etcdctl del /a <<E\nz\nE",
-    #"etcdctl put /k "`cat f`""#, #"etcdctl put /k "$1""#, #"etcdctl put /k "$(cat f)""#, "etch put /k {a,b}",
+    #"etcdctl put /k "`cat f`""#, #"etcdctl put /k "$1""#, "etch put /k {a,b}",
     "etcdctl put /k ~/a", "etcdctl del $TWO", "etcdctl put /a $NONE", "etcdctl put /k /bi*",
     "etcdctl del /a > /dev/null --prefix", "echo v | etcdctl put /k", "etcdctl put /k <<E\n`date`\nE",
   ]
@@ -40,7 +40,7 @@ struct RunbookTests {
     "A line for another shell is refused, with a remedy that means what the line meant",
     arguments: [
       ("set -euo pipefail", "scripts and pasted lines already stop"), ("for i in 1; do", "pipe a list to `each`"),
-      ("P=/app", "to set a variable"), ("rm -rf /d", "to run the system's `rm`, put ! before it; otherwise, omit -f"),
+      ("rm -rf /d", "to run the system's `rm`, put ! before it; otherwise, omit -f"),
       ("mkdir -p d", "to run the system's `mkdir`, put ! before it"), ("touch f", "to run the system's `touch`"),
       ("get /a || put /a 2", "etch has no `||`"), ("echo a; del /a || put /a 2", "etch has no `||`"),
       ("rm -f /a && rm /b", "to run the system's `rm`"), ("watch /a --rev x", "expected a number"),

@@ -72,7 +72,7 @@ struct ScriptRunnerTests {
 
   @Test(
     "A prompt refuses the shell syntax that a script refuses",
-    arguments: ["put /a <file", "get /a |jq", "put /a $(id)"])
+    arguments: ["put /a <file", "get /a |jq", "put /a `id`"])
   func habitAtPrompt(line: String) throws {
     let typed = ScriptReader(name: "prompt", text: [], isTyped: true)
     let session = CapturedSession(StubEtcd(), mode: .prompt, input: typed).session

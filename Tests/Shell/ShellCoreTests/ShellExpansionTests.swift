@@ -7,16 +7,15 @@ import Testing
 @testable import ShellSyntax
 
 @Suite(.timeLimit(.minutes(5))) struct ShellExpansionTests {
-  @Test("A word is refused exactly if it has $( or a modifier in ${…}")
+  @Test("No $( and no modifier in ${…} is stored as text")
   func generated() throws {
     var random = SeededGenerator(seed: TestSeed.make())
-    let pieces = ["$", "${", "${", "}", "a", "a", "1", "é", "(", "#", ":", "-", "/", "%", "."]
+    let pieces = ["$", "${", "${", "}", "a", "a", "1", "(", ")", "#", ":", "-", "/", "%", "."]
     for _ in 0..<1000 {
       let text = (0..<Int.random(in: 1...6, using: &random)).map { _ in pieces.randomElement(using: &random)! }.joined()
-      let statement = try #require(try Tokenizer.statements(in: "put /k \"\(text)\"", rule: .firstWordOnly).first)
-      let message = Line(statement, .standard, Settings()).mistake?.message ?? ""
-      let isRefused = message.hasPrefix("command substitution") || message.contains("shell modifiers")
-      #expect(isRefused == text.contains(/\$\(|\$\{#?\w+[-:=?+#%\/]/), "\(text)")
+      guard let statement = try? Tokenizer.statements(in: "put /k \"x\(text)\"").first else { continue }
+      let isText = Line(statement, .standard, Settings()).mistake == nil && statement.words[2].expansions.isEmpty
+      #expect(isText != text.contains(/\$\(|\$\{(?:\w+[-:#%\/]|#a\w*[-:#%\/}])/), "\(text)")
     }
   }
 }

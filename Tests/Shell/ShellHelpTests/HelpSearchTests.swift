@@ -20,8 +20,8 @@ struct HelpSearchTests {
   @Test(
     arguments: [
       ("backup", "snapshot save"), ("disk full", "fix nospace"), ("count", "du"), ("rename", "mv"),
-      ("HEALTH", "status"), ("permission", "role grant-permission"), ("delete", "del"), ("quoting", "scripts"),
-      ("command files", "scripts"), ("docker", "connecting"), ("quotes", "scripts"), ("variables", "let"),
+      ("HEALTH", "status"), ("permission", "role grant-permission"), ("delete", "del"), ("quoting", "language"),
+      ("command files", "scripts"), ("docker", "connecting"), ("quotes", "language"), ("variables", "let"),
       ("pipes", "scripts"), ("how many keys", "du"),
       ("delete many keys", "del"),
       ("switch cluster", "use"), ("expire", "put"), ("tls", "access"), ("what changed yesterday", "log"),

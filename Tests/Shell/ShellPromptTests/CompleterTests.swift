@@ -111,8 +111,9 @@ struct CompleterTests {
   @Test("The names of variables are completed, where they would be replaced")
   func variables() async {
     let session = CapturedSession(Tab.etcd, mode: .prompt).session
-    session.changeVariables { $0.keep(Array("7".utf8), revision: 3, as: "id") }
-    session.changeVariables { $0.keep(Array("x".utf8), revision: nil, as: "name") }
+    session.changeVariables { $0.setParameter(Array("7".utf8), as: "id") }
+    session.changeVariables { $0.setParameter(Array("3".utf8), as: "id_revision") }
+    session.changeVariables { $0.setParameter(Array("x".utf8), as: "name") }
     let completer = Completer(waitingFor: session)
     for (line, expected) in [
       ("put /a $", ["id", "id_revision", "name"]), ("put /a $na", ["name"]), ("put /a \"x ${n", ["name}"]),

@@ -46,8 +46,8 @@ struct HighlighterTests {
     ])
   func variables(line: String, expected: String) {
     var variables = Variables()
-    variables.keep(Array("get".utf8), revision: nil, as: "c")
-    variables.keep(Array("get".utf8), revision: nil, as: "command")
+    variables.setParameter(Array("get".utf8), as: "c")
+    variables.setParameter(Array("get".utf8), as: "command")
     #expect(marks(line, variables) == expected)
     #expect(marks("put /a $x") == "ccc      ")
   }

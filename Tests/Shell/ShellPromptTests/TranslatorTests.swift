@@ -78,7 +78,7 @@ struct TranslatorTests {
       touch /a => put --if-absent /a ''
       setex /a 10 "x $y" => put /a "x $y" --ttl 10
       put /q '{"a":1}'; => put /q '{"a":1}'
-      HOSTS=$a:2379 => let HOSTS = echo $a:2379
+      export HOSTS=$a:2379 => HOSTS=$a:2379
       $ sudo -E ETCDCTL_API=3 /bin/etcdctl --user joe get /a --endpoints=h:1 --prefix => get /a --prefix
       etcdctl put -- /a --user => put -- /a --user
       etcdctl compact 5 => compact 5

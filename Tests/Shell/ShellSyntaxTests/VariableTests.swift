@@ -10,7 +10,10 @@ struct VariableTests {
   private static func words(_ line: String, piece size: Int = .max) throws -> [Word] {
     try TokenizerTests.statements(Array(line.utf8), piece: size)[0].words.map { word in
       var word = word
-      try word.replace(word.references) { Array((values[$0] ?? "").utf8) }
+      let insertions = word.references.map { name, place in
+        Word.Insertion(InsertedValue(Array((values[name] ?? "").utf8)), of: name, at: place)
+      }
+      try word.insert(insertions)
       return word
     }
   }
@@ -28,6 +31,28 @@ struct VariableTests {
   func replaced(typed: String, expected: String) throws {
     for size in [1, 2, Int.max] {
       #expect(try Self.words("put \(typed) end", piece: size).map(\.text) == ["put", expected, "end"])
+    }
+  }
+
+  @Test(
+    "An expansion ends at its own bracket, and stays in its word as it was typed",
+    arguments: [
+      "$(get /a)", "$(get \"a )\" ')' $'\\')' \\))", "$(a $(b \"$(c)\") (d))", "$((1 + (2)))", "${a:-b c}",
+      "${a#\"}\"}",
+      "${a:-${b:-$(c })}}", "$(a |\n b)",
+    ])
+  func expansion(source: String) throws {
+    for (before, after) in [("", ""), ("x", "$b"), ("\"", "\""), ("'y'\"$a ", " z\"")] {
+      for size in [1, 2, Int.max] {
+        let typed = before + source + after
+        let words = try TokenizerTests.statements(Array("put \(typed) end".utf8), piece: size)[0].words
+        try #require(words.count == 3, "\(typed)")
+        #expect(words[1].expansions.map { Array(words[1].bytes[$0.range]) } == [Array(source.utf8)])
+        #expect(words[1].expansions.map(\.isQuoted) == [before.contains("\"")])
+        #expect(words[1].expansions.map(\.column) == [5 + before.count])
+        #expect(words[1].quotedSource == Array(typed.utf8))
+        #expect(words[1].references.map(\.name).joined() == (before + after).filter("ab".contains))
+      }
     }
   }
 

@@ -218,10 +218,9 @@ private struct PasswordReader {
           remedy: "to use a password with spaces, omit --interactive=false and give the line twice"))
     }
     let text = parts.first ?? ""
-    var word = Word(String(text), line: input.lineNumber)
-    // In a script, mark the word as a template, so that its variables are expanded.
-    if input.scriptName != nil { word.template = .text }
-    guard let password = try? session.expandingVariables(in: word, after: []) else {
+    if input.scriptName == nil { return String(text) }
+    let word = Word(String(text), line: input.lineNumber)
+    guard let password = try? session.expandingVariables(inPassword: word) else {
       // The original error is discarded, because it would reveal the password.
       throw ShellError.badArguments(
         "the password refers to an undefined variable", remedy: "write \\$ to include a literal $ in the password",

@@ -62,6 +62,7 @@ extension Command {
 extension Word {
   /// The word as a user would type it. A word with variables gets double quotes, in which they are still expanded.
   fileprivate var typed: String {
+    if !expansions.isEmpty { return sourceText }
     if variableParts.isEmpty { return Quoting.quoted(bytes) }
     return "\"\(text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\""))\""
   }

@@ -121,7 +121,7 @@ private struct LoopRun {
 
 extension Loop {
   fileprivate var mayChangeKeysUnasked: Bool {
-    let layers = sample.layers
+    let layers = sample.layers + sample.substitutedLayers
     if layers.contains(where: { $0.flags[Confirmation.yes] }) { return false }
     return layers.contains { $0.effects.contains(.writesKeys) || $0.effects.contains(.runsLines) }
   }

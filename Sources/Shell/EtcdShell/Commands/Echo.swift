@@ -13,8 +13,8 @@ extension Command {
     // Pass a script's own escape sequences through, but escape those from variables, which may hold a server's data.
     let hasUntrustedControls =
       invocation.console.isTerminal
-      && invocation.session.variables.values.contains { _, value in
-        value.escapingControls != value && line.contains(value)
+      && invocation.words.contains { word in
+        word.valueParts.map { Array(word.bytes[$0]) }.contains { $0.escapingControls != $0 }
       }
     if hasUntrustedControls { invocation.console.write(line) } else { invocation.console.writeRaw(line) }
   }

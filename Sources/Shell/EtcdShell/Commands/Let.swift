@@ -18,13 +18,12 @@ extension Command {
         let id = lease grant 60
         put /app/leader me --lease $id
 
-        let day = !date +%F
-        put /app/deployed $day
-
         let old = get /app/port
         put /app/port 8081 --if-rev $old_revision
 
-      `let NAME` prints one variable, and `let` alone lists all variables. See `help scripts` for more.
+      `NAME=$(COMMAND)` does the same, and `NAME=TEXT` stores a text.
+
+      `let NAME` prints one variable, and `let` alone lists all variables. See `help language` for more.
       """,
     examples: ["let port = echo 8080", "put /app/port $port", "let id = lease grant 60", "let"], place: .session,
     syntax: .assignment
@@ -42,25 +41,11 @@ extension Command {
     guard invocation.inner != nil else {
       guard let value = session.variables.values[name.text] else {
         throw ShellError(
-          "there is no variable \(name.shown)", remedy: "define it with `let NAME = COMMAND`", at: name)
+          "there is no variable \(name.shown)", remedy: "define it with NAME=VALUE", at: name)
       }
       if let traced = session.variables.traced[name.text] { invocation.willPrint(variables: [traced]) }
       return invocation.report(fields(name.text, value)) { invocation.console.write(value + [UInt8(ascii: "\n")]) }
     }
-    try await storeResult(of: invocation, as: name)
-  }
-
-  private static func storeResult(of invocation: Invocation, as name: Word) async throws {
-    let session = invocation.session
-    let captured = try await invocation.captureInner(
-      as: "the value for \(name.text)", ifTooLarge: "filter the output, or write it to a file with `> FILE`")
-    if let (result, trace) = captured {
-      session.changeVariables {
-        $0.keep(result.value, revision: result.revision, as: name.text, from: invocation.words.last, trace: trace)
-      }
-    } else if !session.variables.parameters.contains(name.text) {  // No -v flag supplies the value either.
-      throw invocation.unknownInDryRun(
-        "the value of \(name.text)", otherwise: "set the variable with -v \(name.text)=VALUE")
-    }
+    try await invocation.storeInner(as: name.text)
   }
 }

@@ -13,7 +13,7 @@ struct LoopPreview {
 
   func isPossible(for parsed: CommandTable.Parsed) async -> Bool {
     guard parsed.command === Command.source else { return changesOnlyKeys(parsed) }
-    guard parsed.redirection == nil, parsed.words[0].valueParts.isEmpty,
+    guard parsed.redirection == nil, parsed.words[0].valueParts.isEmpty, parsed.pending == nil,
       !session.isSpecialFile(sourcing: parsed.words[0]), let reader = try? session.reader(sourcing: parsed.words[0])
     else { return false }
     reader.use(session.systemLineRule)
@@ -28,9 +28,15 @@ struct LoopPreview {
     }
   }
 
-  private func changesOnlyKeys(_ parsed: CommandTable.Parsed) -> Bool {
-    var isStored = false  // A program that only computes a value may run, as in an atomic script.
+  /// - Parameter isStored: true if a program only computes a value, and so may run, as in an atomic script.
+  private func changesOnlyKeys(_ parsed: CommandTable.Parsed, isStored: Bool = false) -> Bool {
+    var isStored = isStored
     for layer in parsed.layers {
+      if let pending = layer.pending {
+        guard pending.isPlaceholderValid, let commands = pending.allCommands,
+          commands.allSatisfy({ changesOnlyKeys($0, isStored: true) })
+        else { return false }
+      }
       let command = layer.command
       // `exit` would drop the writes, `cd` would outlast a no, `log` needs the real history, and an alias may be anything.
       let isExcluded = [Command.source, .each, .exit, .log, .alias, .changeDirectory].contains { $0 === command }

@@ -9,7 +9,7 @@ extension Command {
     details: """
       Everything after the ! goes to Bash, or to `sh` if Bash is not installed. That shell interprets any quotes,
       pipes, redirections and variables. Each line gets a new shell, so write `!cd build && make` on one line. To store
-      the output in a variable, use `let`, as in `let day = !date +%F`.
+      the output in a variable, write `day=$(date +%F)`, or `let n = !ls *.json | wc -l` for other shell syntax.
 
       In a script, `!PROGRAM &` runs a program in the background. `!wait` waits for all such programs. The script fails if
       one of them fails.

@@ -57,8 +57,9 @@ extension Invocation {
   fileprivate func failIfKeyIsRequired(by request: RangeRequest, at revision: Int64) async throws {
     if isPattern(at: 0) { throw noMatch(for: words[0]) }
     let printsNothing = !request.countOnly && (format == .simple || format == .yaml)
-    // A script's `etcdctl …` line succeeds, as etcdctl does.
-    let failsOnMissingKey = conventions.failsOnMissingKey && (isTypedAtPrompt || !context.isForEtcdctl)
+    // An `etcdctl …` line in a script or in `$(…)` succeeds, as etcdctl does.
+    let isForPerson = isTypedAtPrompt && console.result == nil
+    let failsOnMissingKey = conventions.failsOnMissingKey && (isForPerson || !context.isForEtcdctl)
     if request.rangeEnd.isEmpty, printsNothing, failsOnMissingKey {
       throw await explainingMiss(await missingKey(words[0].data, at: revision), at: revision)
     }

@@ -59,7 +59,7 @@ struct PipedPut {
     let captured: (result: KeptResult, trace: TracedValue)?
     do {
       captured = try await Self.$sourceObserver.withValue(Observer { value in lastRead.withLock { $0 = value } }) {
-        try await invocation.captureInner(as: "the pipeline's output", isExact: true)
+        try await invocation.captureInner(as: "the pipeline's output")
       }
     } catch let failure as ExitAfterReport {
       throw ShellError(

@@ -15,7 +15,7 @@ extension Command {
 
       To store a file byte for byte, including its final newline, use `put KEY < FILE`. To type a multi-line value,
       use `put KEY <<EOF` and finish with a line that contains only EOF. If you omit the value, it is read from
-      standard input, which must not be empty. See `help scripts` for quoting and escapes.
+      standard input, which must not be empty. See `help language` for quoting and escapes.
 
       The flags --if-absent and --if-rev make the write conditional. If the condition is not met, put fails with exit
       status 4 and error 105 (--if-absent) or 101 (--if-rev).

@@ -4,15 +4,17 @@ import ShellCore
 import ShellLanguage
 import ShellSyntax
 
-/// The words of a line that use the result of a `let` or the item of an `each`, which a check can only make up.
+/// The words of a line that use the result of a command or the item of an `each`, which a check can only make up.
 struct Placeholders {
   private let line: Line
   private let words: [Word]
 
   init(in line: Line, _ variables: Variables) {
     self.line = line
-    words = line.call.commands.flatMap { $0.words + $0.redirections.words }.filter { word in
+    let commands = line.call.commands + line.call.substitutions.flatMap(\.call.commands)
+    words = commands.flatMap { $0.words + $0.redirections.words }.filter { word in
       guard word.mayHaveVariables else { return false }
+      guard word.expansions.isEmpty else { return true }
       var word = word
       word.enableTemplateVariables()
       return word.references.contains { variables.values[$0.name] != nil && !variables.parameters.contains($0.name) }
@@ -37,12 +39,13 @@ struct Placeholders {
 }
 
 extension Session {
-  /// Applies a `let` or `cd` that isn't run. The variable becomes `1`, which is valid as a number, a duration and a
-  /// lease ID.
+  /// Applies an assignment or `cd` that isn't run.
   func imitate(_ line: Line) {
+    var result = InsertedValue.placeholder
+    result.revision = 1
     for name in line.namesMeantToBeSet {
       changeVariables { variables in
-        variables.keep(Array("1".utf8), revision: 1, as: name)
+        try? variables.assign(result, to: name)  // It is too small to be refused.
         variables.hasPlaceholders = true
       }
     }
@@ -53,16 +56,19 @@ extension Session {
 }
 
 extension Line {
-  /// The variable of each `let`, and that of a refused line such as `NAME=VALUE`, `export NAME=VALUE` or `for NAME in`.
+  /// The variable of each assignment, and that of a refused line such as `export NAME=VALUE` or `for NAME in`.
   fileprivate var namesMeantToBeSet: [String] {
     var names = [assignedName].compactMap(\.self)
     for command in call.commands where command.command?.syntax == .assignment && command.arguments.count > 1 {
       names.append(command.words[command.nameCount].text)
     }
+    for command in call.commands where command.command?.syntax == .variable {
+      names += command.words.prefix(1).compactMap(\.assignment?.name)
+    }
     guard (try? validCommand()) == nil, let first = statement.words.first else { return names }
     let second = statement.words.dropFirst().first
     if first.isKeyword("for") { return names + [second?.text].compactMap(\.self) }
-    let assignment = first.isKeyword("export") || first.isKeyword("let") ? second : first
-    return names + [assignment?.assignment?.name].compactMap(\.self)
+    guard first.isKeyword("export") || first.isKeyword("let") else { return names }
+    return names + [second?.assignment?.name].compactMap(\.self)
   }
 }

@@ -37,7 +37,12 @@ extension ScriptCheck {
   private func check(_ parsed: CommandTable.Parsed, of line: Line, with placeholders: Placeholders, at place: Place)
     async throws
   {
+    var parsed = parsed
     defer { record(parsed, with: placeholders, isPasted: place.isPasted) }
+    if let pending = parsed.pending.take() {
+      for substitution in pending.needed { try await check(substitution, at: place) }
+      guard pending.isPlaceholderValid else { return forecast.isLost = true }
+    }
     try Guards(of: session).checkForm(of: parsed, isCaptured: place.isCaptured)
     guard parsed.command.syntax != .quotation, var inner = parsed.inner else {
       return try await checkInnermost(parsed, of: line, with: placeholders, at: place)
@@ -62,6 +67,16 @@ extension ScriptCheck {
     }
     let body = session.line(of: loop)
     try await check(body, with: Placeholders(in: body, session.variables), at: place)
+  }
+
+  private func check(_ substitution: PendingWords.Substitution, at outer: Place) async throws {
+    var runbook = Runbook(in: session, for: outer.reader)
+    runbook.connected = nil
+    try await runbook.check(substitution)
+    var place = Place(reader: outer.reader, isPasted: substitution.kind.pasted != nil)
+    place.isCaptured = true
+    place.mayFail = outer.mayFail
+    try await check(substitution.line, with: Placeholders(in: substitution.line, session.variables), at: place)
   }
 
   private func checkInnermost(

@@ -32,7 +32,9 @@ extension ScriptCheck {
   func record(_ parsed: CommandTable.Parsed, with placeholders: Placeholders, isPasted: Bool) {
     let effects = parsed.effects
     let command = parsed.command
-    let keepsConnection = isPasted || effects.writes || effects.contains(.configures) || command.name == "echo"
+    let keepsConnection =
+      isPasted || effects.writes || effects.contains(.configures) || command.name == "echo"
+      || command.syntax == .variable
     if !keepsConnection || command.group == .members || effects.contains(.connects) {
       forecast.isConnectionKnown = false
     }

@@ -12,7 +12,9 @@ extension ScriptReader {
     copy.use(table.parser.systemLineRule)
     do {
       while let statement = try await copy.nextStatement() {
-        if case .own = LineKind(statement, table, Settings()) { continue }
+        if case .own = LineKind(statement, table, Settings()), !LineKind.substitutesClient(statement, table) {
+          continue
+        }
         looksLikeShellScript = true
         return
       }

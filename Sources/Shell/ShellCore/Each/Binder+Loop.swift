@@ -57,6 +57,7 @@ extension Binder {
     }
     var body = consumer.statement
     body.words.removeFirst(each.words.count)
+    body.mayBeGenerated = statement.mayBeGenerated
     let sample = try sample(of: body, parsedAs: call, naming: name.text)
     if sample.layers.contains(where: { $0.systemLine?.outline.isBackground == true }) {
       throw .badArguments("`each` cannot run in the background", remedy: "remove the trailing &", at: keyword)
@@ -73,7 +74,9 @@ extension Binder {
   {
     var expander = expander
     expander?.variables.bind(name, to: .placeholder)
+    expander?.isSample = true
     let line = Line(body, parsedAs: call, table, expander)
+    substitutedLines += line.substitutedLines
     let sample: CommandTable.Parsed
     do throws(ShellError) {
       sample = try line.validCommand()

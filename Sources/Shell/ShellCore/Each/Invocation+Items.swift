@@ -21,7 +21,7 @@ extension Invocation {
     }
     try checkFormatForFilter(isListing: list.isListing)
     let (result, trace) = try await ItemList.$current.withValue(list) {
-      try await captureInner(as: "the list for `each`", isExact: true, ifTooLarge: ItemList.remedyForSize)
+      try await captureInner(as: "the list for `each`", ifTooLarge: ItemList.remedyForSize)
         ?? { throw unknownInDryRun("the items of `each`") }()
     }
     if session.script.skippedSteps.hasActingPrograms, let inner,
@@ -148,13 +148,5 @@ extension ItemList.Contents {
         status: ExitStatus.invalidInput)
     }
     return Dictionary(items.map { ($0.bytes, $0.kind) }) { $1 }
-  }
-}
-
-extension TracedValue {
-  /// A part of the value, which is as secret as the whole. Nil if there is nothing to trace.
-  fileprivate func part(_ part: [UInt8]) -> TracedValue? {
-    guard !bytes.isEmpty, evidence != .none || !sourceKeys.isEmpty else { return nil }
-    return TracedValue(part, evidence: evidence, sourceKeys: sourceKeys)
   }
 }

@@ -8,8 +8,8 @@ import Synchronization
 
 /// A value for the variable of `each`.
 package struct Item: Sendable {
-  /// The item for checks. It is valid as a key, a number, a duration and an ID.
-  package static let placeholder = Item(bytes: Array("1".utf8), kind: .text)
+  /// The item for checks.
+  package static let placeholder = Item(bytes: InsertedValue.placeholder.bytes, kind: .text)
 
   package let bytes: [UInt8]
   let kind: ItemKind

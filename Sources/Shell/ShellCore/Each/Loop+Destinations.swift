@@ -23,9 +23,8 @@ extension Loop {
       session.changeVariables { $0.bind(name, to: item) }
       for layer in (try? session.line(of: self).validCommand().layers) ?? [] {
         // In `get /n | … | put /n`, each item builds on the result of the one before.
-        let source = layer.storesPipeline ? layer.inner?.words(from: session.viewpoint, withTimes: false).first : nil
         for destination in await layer.destinations(in: session) {
-          let reads = source.map { .key($0.bytes) } == destination
+          let reads = layer.source(in: session) == destination
           guard let writer = writers.updateValue((position, reads), forKey: destination.hashValue) else { continue }
           let earlier = items[writer.position]
           if earlier.bytes == item.bytes || (reads && writer.reads) { continue }
@@ -59,29 +58,58 @@ extension Loop {
   }
 }
 
+extension RunningLoop {
+  /// Throws if an earlier item has written the key or file that a `$(…)` has just named. `cp` and `mv` check their own.
+  func claimDestinations(of parsed: CommandTable.Parsed, in session: Session) throws(ShellError) {
+    let destinations = parsed.ownDestinations(in: session).filter { !parsed.copies && $0 != parsed.source(in: session) }
+    for destination in destinations where try !claim(destination) {
+      let name =
+        switch destination {
+        case .key(let key): key
+        case .file(let path): Array(path.utf8)
+        }
+      throw .badArguments(
+        "\(Quoting.quoted(name)) has the result of an earlier item", remedy: "give each item a name of its own")
+    }
+  }
+}
+
 extension CommandTable.Parsed {
-  private var copies: Bool { command.parameters.last?.use == .receives }
+  fileprivate var copies: Bool { command.parameters.last?.use == .receives }
 
   fileprivate var mayReplaceResult: Bool {
     copies || storesPipeline || effects.contains(.backsUp) || systemLine?.writesFile == true
   }
 
+  /// The key that the pipeline before `| put` reads.
+  fileprivate func source(in session: Session) -> Destination? {
+    storesPipeline ? inner?.words(from: session.viewpoint, withTimes: false).first.map { .key($0.bytes) } : nil
+  }
+
+  /// Leaves out a name that depends on a `$(…)`, which is checked when it is known.
   fileprivate func destinations(in session: Session) async -> [Destination] {
-    let isFolder = flags.typed.contains { $0.name == "format" && $0.text == Array("folder".utf8) }
-    var files = effects.contains([.backsUp, .writesFiles]) && !isFolder ? files.map(\.text) : []
-    if let line = systemLine {
-      for target in line.replacedTargets {
-        if let path = await session.path(of: target, in: line) { files.append(path) }
-      }
+    var destinations = pending == nil ? ownDestinations(in: session) : []
+    guard let line = systemLine else { return destinations }
+    for target in line.replacedTargets {
+      guard let path = await session.path(of: target, in: line), !SystemLine.isDevice(path) else { continue }
+      destinations.append(.file(resolvedPath(path)))
     }
+    return destinations
+  }
+
+  /// The key and files that the command's words name.
+  fileprivate func ownDestinations(in session: Session) -> [Destination] {
+    let isFolder = flags.typed.contains { $0.name == "format" && $0.text == Array("folder".utf8) }
+    let files = effects.contains([.backsUp, .writesFiles]) && !isFolder ? files.map(\.text) : []
     let keys = replacedKey(in: session).map { [Destination.key($0)] } ?? []
     return keys + files.filter { !SystemLine.isDevice($0) }.map { .file(resolvedPath($0)) }
   }
 
   private func replacedKey(in session: Session) -> [UInt8]? {
+    guard storesPipeline || copies else { return nil }
     let keys = words(from: session.viewpoint, withTimes: false).map(\.bytes)
     if storesPipeline { return keys[0] }
-    guard copies, !flags[Scope.prefix], !flags[Scope.directory] else { return nil }
+    guard !flags[Scope.prefix], !flags[Scope.directory] else { return nil }
     let directory = DirectoryPath.prefix(of: .init(keys[1]))
     guard keys[1].last == DirectoryPath.separator || session.declaredDirectories.contains(directory) else {
       return keys[1]

@@ -156,7 +156,7 @@ extension Word {
 
   /// True if the whole word is the value of one variable.
   var isOneVariable: Bool {
-    origin == .variable && valueParts.count == 1 && valueParts[0].upperBound == bytes.count
+    origin == .variable && valueParts.first?.upperBound == bytes.count
   }
 }
 

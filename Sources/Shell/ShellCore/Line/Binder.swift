@@ -15,6 +15,11 @@ struct Binder {
   private(set) var mistake: ShellError?  // See `Line.mistake`.
   /// The words of the wrappers around the current command, which may tell that a value is secret.
   private var wrapperWords: [Word] = []
+  /// For the first command's `$(…)`.
+  var results = SubstitutionResults()
+  var substitutedLines: [Line] = []
+  /// The bytes of the words that variables have filled.
+  private var expandedSize = 0
 
   init(statement: Statement, table: CommandTable, expander: VariableExpander?) {
     self.statement = statement
@@ -24,7 +29,7 @@ struct Binder {
 
   /// - Parameter call: receives the values of the variables, also if there is an error.
   mutating func bind(_ call: inout Call) throws(ShellError) -> CommandTable.Parsed {
-    let aliasUse = call.first.words.first?.isFromAlias == true ? call : nil
+    let source = call.first.words.first?.isFromAlias == true ? call : nil
     var parsed: CommandTable.Parsed
     switch call {
     case .command(var simple):
@@ -37,7 +42,7 @@ struct Binder {
       defer { call = .pipe(source, into: consumer) }
       parsed = consumer.kind == .each ? try bind(&source, toLoop: consumer) : try bind(&source, toPut: &consumer)
     }
-    if aliasUse != nil { parsed.aliasUse = aliasUse }
+    if let source { parsed.source = (statement, source) }
     return parsed
   }
 
@@ -47,12 +52,8 @@ struct Binder {
   mutating func bind(_ simple: inout SimpleCommand, editing: (SystemLine) -> SystemLine = { $0 }) throws(ShellError)
     -> CommandTable.Parsed
   {
-    let head = try bindWords(of: &simple)
-    let command = head.parsed.command
-    if command.syntax == .assignment, simple.arguments.count > 1 || simple.arguments.first?.hasEqualsSign == true {
-      throw .malformedAssignment(at: simple.words[simple.nameCount])
-    }
-    var parsed = try table.parse(simple.words[head.end...], after: head)
+    var parsed = try bindArguments(of: &simple, around: nil)
+    let command = parsed.command
     if let error = simple.problem(.followsArguments) { record(error) }
     if let error = simple.problem(.invalidatesCommand) {
       // For one word, this error says more.
@@ -60,10 +61,11 @@ struct Binder {
       throw error
     }
     if !simple.redirections.isEmpty {
-      parsed.redirection = try redirection(of: simple, editing: editing)
+      parsed.redirection = try redirection(of: simple, editing: command.syntax == .program ? { $0 } : editing)
       parsed.context.feedsFile = parsed.systemLine?.writesFile == true
     }
-    if command.runsSystemLine, simple.redirections.isEmpty {
+    if command.syntax == .program { try convertToSystemLine(&parsed) }
+    if parsed.command.runsSystemLine, parsed.redirection?.output == nil {
       parsed.words[0].bytes = Array(editing(SystemLine(parsed.words[0].text)).text.utf8)
     }
     if let line = parsed.systemLine, let variables = expander?.variables {
@@ -77,23 +79,74 @@ struct Binder {
     return parsed
   }
 
-  /// Replaces the variables in a command's own words, and reads its name.
+  /// Reads a command's own words: its name, flags and arguments.
+  ///
+  /// - Parameter inner: the command of a wrapper.
+  private mutating func bindArguments(of simple: inout SimpleCommand, around inner: Call?) throws(ShellError)
+    -> CommandTable.Parsed
+  {
+    let isPending = !simple.substitutions.isEmpty && results.values == nil
+    let typed = isPending ? simple : nil
+    defer { if !simple.substitutions.isEmpty { results = SubstitutionResults() } }
+    let head = try bindWords(of: &simple)
+    guard let typed else { return try parse(simple, after: head, around: inner) }
+
+    var pending = try pendingWords(of: typed, around: inner)
+    var parsed: CommandTable.Parsed
+    let positions = typed.expansions.keys.filter { $0 < typed.words.count }
+    defer { for index in positions { simple.words[index] = typed.words[index] } }  // No message shows a placeholder.
+    do {
+      parsed = try parse(simple, after: head, around: inner)
+    } catch {
+      guard positions.contains(where: { error.mayBeAt(typed.words[$0]) }) else { throw error }
+      parsed = .init(command: head.parsed.command, words: Array(simple.arguments))
+      if let inner { parsed.words.append(inner.first.words[0]) }
+      pending.isPlaceholderValid = false
+    }
+    parsed.pending = pending
+    return parsed
+  }
+
+  private mutating func parse(_ simple: SimpleCommand, after head: CommandTable.Head, around inner: Call?)
+    throws(ShellError) -> CommandTable.Parsed
+  {
+    let command = head.parsed.command
+    if let inner { return try parse(wrapper: simple, after: head, around: inner) }
+    if command.syntax == .assignment, simple.arguments.count > 1 || simple.arguments.first?.hasEqualsSign == true {
+      throw .malformedAssignment(at: simple.words[simple.nameCount])
+    }
+    guard command.syntax == .variable, let name = assignedName else {
+      return try table.parse(simple.words[head.end...], after: head)
+    }
+    return .init(command: command, words: [Word(name), simple.words[0]])
+  }
+
+  /// Replaces the variables in a command's own words, and reads its name. An assignment's word becomes its value.
   private mutating func bindWords(of simple: inout SimpleCommand) throws(ShellError) -> CommandTable.Head {
     if let error = simple.problem(.preventsReading) { throw error }
     if let error = simple.problem(.outranksArguments) { record(error) }
     // Without a command, the table explains what is wrong with the name. A variable's value has no part in that.
     guard let command = simple.definition else { return try table.head(of: simple.words[...]) }
     if command.syntax == .loop { throw .loopWithoutList(at: simple.words[0]) }
-    try expandVariables(in: &simple.words, at: 0..<simple.nameCount, of: command)
+    if command.syntax == .variable, let (name, value) = simple.words[0].assignment {
+      assignedName = name
+      if value.sourceIfLossy == nil { do { try value.checkTyping() } catch { record(error) } }
+      simple.words[0] = value
+    }
+    if simple.nameCount == 0 {
+      try expandVariables(in: &simple.words, at: simple.words.indices, simple.expansions, of: command)
+      return .init(parsed: .init(command: command), first: simple.words[0], end: 0)
+    }
+    try expandVariables(in: &simple.words, at: 0..<simple.nameCount, simple.expansions, of: command)
     let head = try table.head(of: simple.words[..<simple.nameCount])
     // The system shell reads variables from its environment. Expanding them here would run their values as code.
     if command.syntax != .definition, !command.runsSystemLine {
-      try expandVariables(in: &simple.words, at: simple.arguments.indices, of: command)
+      try expandVariables(in: &simple.words, at: simple.arguments.indices, simple.expansions, of: command)
     }
     return head
   }
 
-  private mutating func record(_ error: ShellError?) {
+  mutating func record(_ error: ShellError?) {
     if let error, case nil = mistake { mistake = error }
   }
 
@@ -102,18 +155,9 @@ struct Binder {
   private mutating func bind(_ wrapper: inout SimpleCommand, around inner: inout Call) throws(ShellError)
     -> CommandTable.Parsed
   {
-    let head = try bindWords(of: &wrapper)
-    let command = head.parsed.command
-    if command.syntax == .assignment { try readAssignment(wrapper.arguments, of: inner) }
-    // The inner command's first word stands for all of it.
-    var parsed = try table.parse(wrapper.arguments + inner.first.words.prefix(1), after: head)
-    if command.syntax == .comparisons, parsed.words.count > 1 {
-      throw .badArguments("\(command.name) takes either comparisons or a command, but not both", at: parsed.words[0])
-    }
-    // The table would take a variable that is no valid pause for the start of the command.
-    if command.syntax == .wrapper {
-      for (parameter, word) in zip(command.parameters, wrapper.arguments) { try parameter.check(word) }
-    }
+    var parsed = try bindArguments(of: &wrapper, around: inner)
+    let command = parsed.command
+    let typedInner = inner
     wrapperWords += wrapper.words
     var parsedInner = try bind(&inner)
     parsed.words.replaceSubrange((parsed.words.count - 1)..., with: inner.leadingWords)
@@ -121,7 +165,26 @@ struct Binder {
     if command.syntax == .wrapper || command.syntax == .quotation {
       parsed.redirection = parsedInner.redirection.take()
     }
+    let setsVariables = typedInner.commands.contains { [.variable, .assignment].contains($0.command?.syntax) }
+    if command.syntax == .wrapper, setsVariables { parsedInner.source = (statement, typedInner) }
     parsed.inner = parsedInner
+    return parsed
+  }
+
+  private mutating func parse(wrapper: SimpleCommand, after head: CommandTable.Head, around inner: Call)
+    throws(ShellError) -> CommandTable.Parsed
+  {
+    let command = head.parsed.command
+    if command.syntax == .assignment { try readAssignment(wrapper.arguments, of: inner) }
+    // The inner command's first word stands for all of it.
+    let parsed = try table.parse(wrapper.arguments + inner.first.words.prefix(1), after: head)
+    if command.syntax == .comparisons, parsed.words.count > 1 {
+      throw .badArguments("\(command.name) takes either comparisons or a command, but not both", at: parsed.words[0])
+    }
+    // The table would take a variable that is no valid pause for the start of the command.
+    if command.syntax == .wrapper {
+      for (parameter, word) in zip(command.parameters, wrapper.arguments) { try parameter.check(word) }
+    }
     return parsed
   }
 
@@ -134,12 +197,12 @@ struct Binder {
     assignedName = name.text
     let value = inner.first
     let first = value.words[0]
-    guard value.command == nil, value.problems.isEmpty, !first.looksLikeFlag, !table.beginsCommand(first.text) else {
-      return
-    }
+    let isText = value.command == nil && !first.looksLikeFlag && !table.beginsCommand(first.text)
+    guard isText || value.command?.syntax == .variable else { return }
     // In most shells a literal value follows the `=`, so that is probably what was meant.
-    let quoted = value.words.map { Quoting.quoted($0) }.joined(separator: " ")
-    throw table.unknownCommand(first, assigning: quoted, to: name.text)
+    throw ShellError(
+      "`let` needs a command after the =", remedy: "for a text, write \(name.text)=TEXT; put ! before a program",
+      at: first)
   }
 
   // MARK: Pipes and files
@@ -160,7 +223,7 @@ struct Binder {
     guard source.command.runsSystemLine || source.command.effects == .readsKeys else {
       throw .badArguments(
         "`put` cannot store the output of `\(source.command.name)`, but only that of a read or a program",
-        remedy: "store the result with `let NAME = COMMAND`, and then run `put KEY $NAME`", at: simple.words[0])
+        remedy: "store the result with `NAME=$(COMMAND)`, and then run `put KEY $NAME`", at: simple.words[0])
     }
     put.inner = source
     return put
@@ -171,14 +234,17 @@ struct Binder {
   {
     var input = simple.redirections.input?.file
     if let file = input {
-      record(emptyVariable(inFileName: file))
       var words = simple.words + [file]
-      try expandVariables(in: &words, at: simple.words.count..<words.count, of: nil)
+      try expandVariables(in: &words, at: simple.words.count..<words.count, simple.expansions, of: nil)
       input = words.last
+      record(input?.emptyVariableInFileName)
       input?.bytes = HomePath.expanded(words[words.count - 1].bytes, in: words[words.count - 1])
     }
     guard let output = simple.redirections.output else { return Redirection(input: input, output: nil) }
-    if output.kind != .pipe, let file = output.words.first { record(emptyVariable(inFileName: file)) }
+    if output.kind != .pipe, var file = output.words.first {
+      try? expander?.variables.replace(in: &file, readingEnvironment: false)
+      record(file.emptyVariableInFileName)
+    }
     var line = editing(output.line)
     line.isFromAlias = output.sign.isFromAlias
     return Redirection(
@@ -186,24 +252,28 @@ struct Binder {
       output: .init(line: line, sign: output.sign, kind: output.kind, refusal: simple.problem(.forbidsPrograms)))
   }
 
-  /// Checks that no variable leaves out a part of the path after `<` or `>`.
-  private func emptyVariable(inFileName typed: Word) -> ShellError? {
-    var word = typed
-    try? expander?.variables.replace(in: &word, word.references, keepingJSON: false)
-    return word.hasEmptyVariableAsSegment ? .emptyVariable(in: word, of: "the line") : nil
-  }
-
   // MARK: Variables
 
-  private mutating func expandVariables(in words: inout [Word], at range: Range<Int>, of command: Command?)
-    throws(ShellError)
-  {
+  private mutating func expandVariables(
+    in words: inout [Word], at range: Range<Int>, _ expansions: [Int: [Expansion]], of command: Command?
+  ) throws(ShellError) {
     guard range.contains(where: { words[$0].mayHaveVariables }), let expander else { return }
+    let isTrusted = !statement.mayBeGenerated || command?.syntax == .variable
     for index in range where words[index].mayHaveVariables {
       // A transaction's here-document is expanded later, word by word, so that a variable's value cannot add a word.
       if words[index].origin == .hereDocument, command?.syntax == .requests { continue }
-      do {
-        words[index] = try expander.expanded(at: index, in: words, after: wrapperWords, of: statement)
+      let trees = words[index].expansions.isEmpty ? [] : expansions[index]
+      if trees?.isEmpty == false, !isTrusted { record(.expansionInGeneratedLine(at: words[index])) }
+      guard let trees, trees.isEmpty || isTrusted else { continue }  // The line has a mistake, and won't run.
+      do throws(ShellError) {
+        let site = VariableExpander.Site(
+          index: wrapperWords.count + index, statement: statement, isTrusted: isTrusted)
+        let word = try expander.expanded(words[index], with: trees, &results, at: site) { [wrapperWords] in
+          wrapperWords + words
+        }
+        expandedSize += word.bytes.count
+        try word.checkSize(expandedSize)
+        words[index] = word
       } catch {
         isVariableMissing = true
         throw error
@@ -218,6 +288,11 @@ extension SimpleCommand {
 
 extension Word {
   fileprivate var hasEqualsSign: Bool { bytes.contains(UInt8(ascii: "=")) }
+
+  /// The error if a variable leaves out a part of the path after `<` or `>`.
+  fileprivate var emptyVariableInFileName: ShellError? {
+    hasEmptyVariableAsSegment ? .emptyVariable(in: self, of: "the line") : nil
+  }
 }
 
 extension ShellError {
@@ -227,7 +302,7 @@ extension ShellError {
       switch builtin {
       case "cd", "pushd": "join the commands that need it, as in `!cd build && make`"
       case ".", "source": "join the commands that need it, as in `!. ./env && make`; to run a script, use `!bash FILE`"
-      case "", "export": "to give later programs a variable, use `let NAME = echo VALUE` or `let NAME = !PROGRAM`"
+      case "", "export": "to give later programs a variable, write NAME=VALUE without the !"
       default: "join the commands that need it, as in `!\(builtin) … && PROGRAM`"
       }
     return .badArguments(
@@ -238,6 +313,14 @@ extension ShellError {
   fileprivate static func malformedAssignment(at word: Word) -> ShellError {
     .badArguments(
       "expected `let NAME = COMMAND`, with spaces around the =",
-      remedy: "for example, `let id = lease grant 60` or `let port = echo 8080`", at: word)
+      remedy: "for example, `let id = lease grant 60` or `port=8080`", at: word)
+  }
+
+  fileprivate static func expansionInGeneratedLine(at word: Word) -> ShellError {
+    .badArguments(
+      "in a pipe or after -c, $(…), $((…)) and ${NAME:-…} work only in assignments",
+      cause: "the line may have been generated, and its data must not run",
+      remedy: "assign a variable first, as in `day=$(date +%F)`, or use -f FILE; to store such text, use single quotes",
+      at: word)
   }
 }

@@ -22,6 +22,8 @@ package struct Line: Sendable {
   /// The variable that the line sets, even if its command has an error.
   package let assignedName: String?
   private let isVariableMissing: Bool
+  /// The lines of its `$(…)` that were read, also if one has an error.
+  package let substitutedLines: [Line]
 
   /// - Parameter expander: nil if the variables are not known, which leaves each `$NAME` as it is.
   package init(_ statement: Statement, _ table: CommandTable, _ settings: Settings, _ expander: VariableExpander? = nil)
@@ -30,17 +32,22 @@ package struct Line: Sendable {
   }
 
   package init(_ statement: Statement, parsedAs call: Call, _ table: CommandTable, _ expander: VariableExpander?) {
-    var binder = Binder(statement: statement, table: table, expander: expander)
+    self.init(call, boundBy: Binder(statement: statement, table: table, expander: expander))
+  }
+
+  init(_ call: Call, boundBy binder: consuming Binder) {
+    var binder = binder
+    statement = binder.statement
     var bound = call
     do throws(ShellError) {
       var parsed = try binder.bind(&bound)
-      parsed.isBackground = statement.isBackground
+      parsed.isBackground = binder.statement.isBackground
       command = .success(parsed)
     } catch {
       command = .failure(error)
     }
-    self.statement = statement
     trees = (call, bound)
+    substitutedLines = binder.substitutedLines
     isVariableMissing = binder.isVariableMissing
     assignedName = binder.assignedName
     mistake = binder.mistake
@@ -56,6 +63,7 @@ package struct Line: Sendable {
     do { command = .success(try table.parse(words[1...], after: head)) } catch { command = .failure(error) }
     self.statement = statement
     trees = nil
+    substitutedLines = []
     assignedName = nil
     mistake = nil
     isVariableMissing = false
@@ -100,6 +108,7 @@ package struct Line: Sendable {
   /// True if the error doesn't depend on any variable's value: it comes from an unset variable or from shell syntax.
   package func failsForAnyValues(with error: ShellError) -> Bool {
     isVariableMissing || mistake == error || problem?.error == error
+      || substitutedLines.contains { $0.failsForAnyValues(with: error) }
   }
 
   /// Returns the error with any secrets from this line masked.
@@ -110,7 +119,7 @@ package struct Line: Sendable {
     let mask = SecretMask(
       boundCall, table: session.table, showsValues: hasShowSecretsFlag || session.settings.showsSecrets,
       loginPassword: session.connection.password)
-    return mask.applied(to: error)
+    return mask.applied(to: substitutedLines.reduce(error) { $1.masked($0, in: session) })
   }
 }
 
@@ -119,6 +128,13 @@ extension CommandTable.Parsed {
   package var layers: [CommandTable.Parsed] {
     guard command.syntax != .quotation, let inner else { return [self] }  // `explain` doesn't run its command.
     return [self] + inner.layers + (loop?.sample.layers ?? [])
+  }
+
+  /// The ``layers`` of each valid command in a `$(…)`, at any depth.
+  package var substitutedLayers: [CommandTable.Parsed] {
+    guard nesting != nil else { return [] }
+    let commands = layers.flatMap { $0.pending?.substitutions ?? [] }.compactMap { try? $0.line.command.get() }
+    return commands.flatMap { $0.layers + $0.substitutedLayers }
   }
 
   /// True for a `put` that takes its value from its inner command.
@@ -132,6 +148,6 @@ extension CommandTable.Parsed {
 
   /// Everything that the line may do, including the commands that it runs and their pipes and files.
   package var allEffects: Effects {
-    layers.reduce([]) { $0.union($1.effects).union($1.redirection?.effects ?? []) }
+    (layers + substitutedLayers).reduce([]) { $0.union($1.effects).union($1.redirection?.effects ?? []) }
   }
 }

@@ -3,7 +3,7 @@ import ShellFlags
 import ShellLanguage
 import ShellSyntax
 
-/// Replaces the variables in the words of a line, and in the lines that a command such as `txn` reads.
+/// Replaces the variables and expansions in the words of a line, and in the lines that a command such as `txn` reads.
 package struct VariableExpander {
   var variables: Variables
   let table: CommandTable
@@ -11,6 +11,8 @@ package struct VariableExpander {
   let directory: [UInt8]
   /// True at the prompt, where a pasted document that names no known variable is stored as written.
   let keepsDocuments: Bool
+  /// True if a variable has a made-up value, so that only the real run can tell whether an expansion fails.
+  var isSample = false
 
   /// The members of JSON Schema and OpenAPI documents that look like variables.
   private static let schemaKeywords: Set = ["id", "ref", "schema"]
@@ -22,15 +24,23 @@ package struct VariableExpander {
     self.keepsDocuments = keepsDocuments
   }
 
-  /// Returns the word at `index` with its variables replaced. The words before it must have been expanded.
+  /// Where a word stands.
+  struct Site {
+    /// The word's position in its command, after the words of any wrappers such as `let token =`.
+    var index: Int
+    /// The line as it was typed; nil if the word is a part of a command's input.
+    var statement: Statement?
+    /// False for an argument that may be a generator's data. See `Statement.mayBeGenerated`.
+    var isTrusted = true
+  }
+
+  /// Returns the word with its variables and expansions replaced.
   ///
-  /// - Parameters:
-  ///   - wrappers: the words before the command, such as `let token =`.
-  ///   - statement: the line as it was typed; nil if the words are a command's input.
-  func expanded(at index: Int, in words: [Word], after wrappers: [Word] = [], of statement: Statement?)
-    throws(ShellError) -> Word
-  {
-    let typed = words[index]
+  /// - Parameter words: those of the wrappers and the command. The ones before this word must have been expanded.
+  func expanded(
+    _ typed: Word, with trees: [Expansion] = [], _ results: inout SubstitutionResults, at site: Site,
+    among words: () -> [Word]
+  ) throws(ShellError) -> Word {
     var word = typed
     word.enableTemplateVariables()
     let references = word.references
@@ -39,14 +49,41 @@ package struct VariableExpander {
       // Without any `$NAME`, a script accepts the document too, so `\$` must mean the same here.
       if !namesVariable { return references.isEmpty ? word : typed }
     }
-    if typed.template == .text || typed.template == .string, let mistake = word.expansionInDocument { throw mistake }
+    if let template = typed.template, !keepsDocuments || template == .text || template == .string,
+      let mistake = word.expansionInDocument(isThorough: !keepsDocuments)
+    {
+      throw mistake
+    }
+    let isForBash = site.statement?.isForBash == true
+    var json: JSONQuoting?
+    if typed.template != nil || !isForBash, word.isJSONWithVariables {
+      json = typed.template == nil ? .asArgument : .plain
+    }
+    // A pasted document's `${DB_PASSWORD}` is a placeholder, which must not store the real password.
+    let readsEnvironment = site.isTrusted && typed.template == nil && json == nil
+    var insertions: [Word.Insertion] = []
+    insertions.reserveCapacity(references.count)
     for (name, place) in references {
       if Self.schemaKeywords.contains(name), word.isMemberName(at: place) { throw keywordError(name, in: word) }
-      guard variables.values[name] == nil else { continue }
-      let isSecret = mayBeSecret(at: wrappers.count + index, in: wrappers + words)
-      throw unsetError(name, in: word, isSecret: isSecret, statement)
+      guard let value = variables.value(of: name, readingEnvironment: readsEnvironment) else {
+        throw unsetError(name, in: word, isSecret: mayBeSecret(at: site.index, in: words()), site.statement)
+      }
+      insertions.append(.init(value, of: name, at: place))
     }
-    try variables.replace(in: &word, references, keepingJSON: typed.template != nil || statement?.isForBash != true)
+    if !trees.isEmpty {
+      var evaluator = ExpansionEvaluator(variables, results, isSample: isSample, at: word)
+      defer { results = evaluator.results }
+      let expanded: [Word.Insertion]
+      do {
+        expanded = try evaluator.insertions(of: trees, in: word)
+      } catch {
+        guard let name = evaluator.unsetName else { throw error }
+        throw unsetError(name, in: word, isSecret: mayBeSecret(at: site.index, in: words()), nil)
+      }
+      if isForBash, !evaluator.isSample { try BashAgreement.check(expanded, in: word) }
+      insertions = (insertions + expanded).sorted { $0.place.lowerBound < $1.place.lowerBound }
+    }
+    try word.insert(insertions, asJSON: json)
     return word
   }
 
@@ -67,10 +104,10 @@ package struct VariableExpander {
     guard !isSecret || getenv(name) != nil || variables.name(similarTo: name) != nil else {
       return .badArguments(
         "this argument has a $NAME that is not a variable",
-        remedy: "to set the variable, use `-v NAME=VALUE` or `let`; \(word.adviceToKeepDollars)", at: word)
+        remedy: "to set the variable, use `NAME=VALUE` or `-v NAME=VALUE`; \(word.adviceToKeepDollars)", at: word)
     }
     var advice = word.adviceToKeepDollars
-    let hasVariables = word.references.contains { variables.values[$0.name] != nil }
+    let hasVariables = !word.expansions.isEmpty || word.references.contains { variables.values[$0.name] != nil }
     if !isSecret, !hasVariables, let line = statement?.text(quoting: word) {
       advice = "to keep the text as typed, write `\(line)`"
     }
@@ -92,11 +129,6 @@ extension Statement {
 }
 
 extension Word {
-  /// How to store the word's `$` as text.
-  package var adviceToKeepDollars: String {
-    "to keep the text as typed, write \\$ or use \(origin == .hereDocument ? "<<'EOF'" : "single quotes")"
-  }
-
   /// True if the `$NAME` at `place` is the whole name of a member in JSON or YAML. `${NAME}` never is.
   fileprivate func isMemberName(at place: Range<Int>) -> Bool {
     guard bytes[place.lowerBound + 1] != UInt8(ascii: "{") else { return false }
@@ -117,7 +149,21 @@ extension Session {
   /// - Parameter command: the words before it, such as `put KEY`, which tell whether the word is a secret.
   package func expandingVariables(in word: Word, after command: [Word]) throws(ShellError) -> Word {
     guard word.mayHaveVariables else { return word }
-    return try expander.expanded(at: command.count, in: command + [word], of: nil)
+    var results = SubstitutionResults()
+    return try expander.expanded(word, &results, at: .init(index: command.count)) { command + [word] }
+  }
+
+  /// Expands the variables in a script's line that has a password, in which `$(` and `${` are likely to be text.
+  package func expandingVariables(inPassword line: Word) throws(ShellError) -> Word {
+    var word = line
+    word.template = .text
+    word.enableTemplateVariables()
+    if let error = word.expansionInDocument(isThorough: false) { throw error }
+    guard word.references.allSatisfy({ variables.values[$0.name] != nil }) else {
+      throw .badArguments("there is no such variable", at: word)
+    }
+    try variables.replace(in: &word)
+    return word
   }
 
   var expander: VariableExpander {

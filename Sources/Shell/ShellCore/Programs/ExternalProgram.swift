@@ -69,7 +69,7 @@ extension CommandTable.Parsed {
     var programs: [ExternalProgram] = []
     if let start = startOfProgram {
       let arguments = words.dropFirst(start).map { word in
-        command.runsSystemLine ? word.text : "'" + word.text.replacing("'", with: #"'\''"#) + "'"
+        command.runsSystemLine ? word.text : SystemLine.quoting(word.text)
       }
       programs.append(ExternalProgram(line: SystemLine(arguments.joined(separator: " ")), readsOutput: false))
     }

@@ -68,7 +68,7 @@ package struct HeldWrites {
       "a dry run cannot read \(file)", cause: "the dry run skipped the step that writes this file",
       remedy:
         """
-        keep the data in a variable with `let NAME = COMMAND`, or create the file first and use --dry-run on the rest \
+        keep the data in a variable with `NAME=$(COMMAND)`, or create the file first and use --dry-run on the rest \
         of the script
         """,
       status: ExitStatus.unsupported, at: word)

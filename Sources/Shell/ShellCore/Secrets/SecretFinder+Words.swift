@@ -177,7 +177,7 @@ extension SecretFinder {
 
   func fullKey(_ item: Item) -> [UInt8] {
     var word = item.word
-    try? variables.replace(in: &word, word.references, keepingJSON: false)
+    try? variables.replace(in: &word)
     return Viewpoint(directory: directory).key(word.bytes)
   }
 }

@@ -148,6 +148,30 @@ package struct SecretFinder {
   ///
   /// - Parameter consumer: the `put` or `each` that takes their output, and whose key may tell that it is secret.
   package func secrets(in words: [Word], pipedTo consumer: [Word] = []) -> [Secret] {
+    let inExpansions = words.indices.filter { hasSecretInExpansion(words[$0]) }
+    return inExpansions.flatMap { Item(words[$0], at: $0).secret() } + secrets(inCommands: words, pipedTo: consumer)
+  }
+
+  /// `$(user add joe:x)`, `${PASSWORD:-x}`
+  private func hasSecretInExpansion(_ word: Word) -> Bool {
+    word.expansions.contains { expansion in
+      guard depth < Self.depthLimit else { return true }
+      let inner = word.bytes[expansion.range].dropFirst(2).dropLast()
+      var finder = nested
+      finder.suspectsTypos = false
+      guard word.bytes[expansion.range.lowerBound + 1] == UInt8(ascii: "{") else {
+        return finder.holdsSecret(String(decoding: inner, as: UTF8.self))
+      }
+      let name = inner.prefix(while: Word.isNameCharacter)
+      let operand = inner[name.endIndex...].trimmingPrefix(":".utf8)
+      let text = String(decoding: operand.dropFirst(), as: UTF8.self)
+      // A default is as secret as an assignment of it.
+      let isDefault = operand.first == UInt8(ascii: "-") && !text.isEmpty
+      return finder.holdsSecret((isDefault ? String(decoding: name, as: UTF8.self) + "=" : "x=") + text)
+    }
+  }
+
+  private func secrets(inCommands words: [Word], pipedTo consumer: [Word]) -> [Secret] {
     let all = words.enumerated().map { index, word in Item(word, at: index) } + consumer.map { Item($0, at: nil) }
     let items = all[..<words.count]
     if let first = items.first, first.text == loginPassword, !table.beginsCommand(first.text) { return first.secret() }

@@ -25,7 +25,7 @@ package final class ValueTrace: Sendable {
     var examinedBytes = 0
   }
 
-  @TaskLocal fileprivate static var current: ValueTrace?
+  @TaskLocal static var current: ValueTrace?
 
   /// Limits on the values to examine, to keep `get --prefix` fast. Later values are judged without their content.
   private static let examinedCountMax = 1000
@@ -34,8 +34,29 @@ package final class ValueTrace: Sendable {
   private let state = Mutex(State())
   private let passesThroughProgram: Bool
 
-  package init(for invocation: Invocation) {
-    passesThroughProgram = invocation.inner?.allEffects.contains(.runsPrograms) == true
+  init(passesThroughProgram: Bool) { self.passesThroughProgram = passesThroughProgram }
+
+  /// The trace of a text that was built from these values; nil if there are none.
+  static func combining(_ variables: [TracedValue], into text: [UInt8]) -> TracedValue? {
+    if variables.isEmpty { return nil }
+    let trace = ValueTrace(passesThroughProgram: false)
+    variables.forEach(trace.add)
+    return trace.result(text)
+  }
+
+  /// Runs a command, and collects the sources of its output.
+  func collect(from parsed: CommandTable.Parsed, _ variables: Variables, running run: () async throws -> Void)
+    async rethrows
+  {
+    for layer in parsed.layers { add(argumentsOf: layer, variables) }
+    try await Self.$current.withValue(self, operation: run)
+  }
+
+  /// Adds the variables that a command may print.
+  func add(argumentsOf parsed: CommandTable.Parsed, _ variables: Variables) {
+    parsed.systemLine.map { variables.tracedValues(namedIn: $0.text) }?.forEach(add)
+    let printsArguments = parsed.command.syntax == .literal || parsed.command.syntax == .quotation
+    if printsArguments || parsed.effects.contains(.runsPrograms) { parsed.words.flatMap(\.tracedValues).forEach(add) }
   }
 
   /// Returns the command's output together with the evidence that it is secret.
@@ -104,19 +125,6 @@ package final class ValueTrace: Sendable {
 }
 
 extension Invocation {
-  /// Runs the command inside a wrapper, and collects the sources of its output.
-  func runInner(on output: Console, tracedBy trace: ValueTrace) async throws {
-    for parsed in inner?.layers ?? [] {
-      var variables = parsed.systemLine.map { session.variables.tracedValues(namedIn: $0.text) } ?? []
-      let printsArguments = parsed.command.syntax == .literal || parsed.command.syntax == .quotation
-      if printsArguments || parsed.effects.contains(.runsPrograms) {
-        variables += parsed.words.flatMap(\.tracedValues)
-      }
-      variables.forEach(trace.add)
-    }
-    try await ValueTrace.$current.withValue(trace) { try await runInner(on: output) }
-  }
-
   /// True if `let` or `| put` keeps the output. It must then have no masks, and the trace hides it from then on.
   package var isOutputStored: Bool { console.isRedirected && ValueTrace.current != nil }
 

@@ -26,10 +26,9 @@ package struct Guards {
 
   /// Throws if the session would refuse to run a command, or one inside it.
   package func checkAllowed(_ parsed: CommandTable.Parsed) throws(ShellError) {
-    for layer in parsed.layers {
-      try checkForm(of: layer, isCaptured: false)
-      try checkPlace(of: layer.command)
-    }
+    for layer in parsed.layers { try checkForm(of: layer, isCaptured: false) }
+    for layer in parsed.substitutedLayers { try checkForm(of: layer, isCaptured: true) }
+    for layer in parsed.layers + parsed.substitutedLayers { try checkPlace(of: layer.command) }
   }
 
   /// Throws if the command must not run, and prints its warnings.
@@ -152,7 +151,10 @@ package struct Guards {
     guard hasVariables || !parsed.flags.isEmpty || !viewpoint.directory.isEmpty else { return }
     if mayWrite { try checkRange(of: parsed) }
     if mayWrite, parsed.command.listsItems != nil { try checkSearch(of: parsed) }
-    if hasVariables { try checkListedNames(in: parsed) }
+    if hasVariables {
+      try checkListedNames(in: parsed)
+      try checkInsertedValues(in: parsed, mayWrite: mayWrite)
+    }
     let command = parsed.command
     var words = parsed.words.indices.filter { index in
       guard parsed.words[index].hasEmptyVariableAsSegment else { return false }
@@ -165,6 +167,28 @@ package struct Guards {
       let isOnlyAtStart = word.valueParts.allSatisfy { !$0.isEmpty || $0.lowerBound == 0 }
       if !isOnlyAtStart, mayWrite || command.name == "cd" { throw error }
       try session.notePossibleMistake(Warning(error.message, remedy: error.remedy, at: word))
+    }
+  }
+
+  /// Throws if a value is a pipeline's `null`, or is a flag that would become the end of a range.
+  private func checkInsertedValues(in parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
+    for index in parsed.words.indices where parsed.words[index].origin != .bare {
+      let word = parsed.words[index]
+      let isLikeFlag = word.origin == .variable && word.bytes.first == UInt8(ascii: "-")
+      guard isLikeFlag || word.hasNull else { continue }
+      let parameter = parsed.command.parameter(at: index)
+      let isValue = parameter.kind == .value && word.bytes.trimmed.elementsEqual("null".utf8)
+      if mayWrite, word.hasNull, isValue || parameter.isKey || parameter.kind == .directory {
+        throw .badArguments(
+          "a pipeline's output is null, so nothing was written",
+          remedy: "check the field's name; if you mean null, write it without the variable", at: word)
+      }
+      guard isLikeFlag, index == 1, parameter.isKey, parameter.isOptional, !parameter.isRepeated,
+        word.quotedSource?.first != UInt8(ascii: "\"")
+      else { continue }
+      throw .badArguments(
+        "a variable is never a flag, so this one would be the end of a range",
+        remedy: "write the flag literally; for a key that begins with -, put the variable in double quotes", at: word)
     }
   }
 
@@ -189,7 +213,7 @@ package struct Guards {
     if let word = sources.first(where: { $0.origin == .variable && $0.withoutRevision.isEmpty }) {
       throw .badArguments(
         "the variable is empty, so \(command.name) would apply to every key; nothing was changed",
-        remedy: "check the `let` command or -v flag that sets the variable", at: word)
+        remedy: "check what sets the variable", at: word)
     }
     if isRanged, let word = words.first, word.endsInItem(of: .key), parsed.flags[Scope.prefix] {
       throw .badArguments(
@@ -250,7 +274,7 @@ package struct Guards {
 
 extension ShellError {
   fileprivate static let remedyForEmptyVariable =
-    "check the `let` command or -v flag that sets the variable; if you mean this name, write it without the variable"
+    "check what sets the variable; if you mean this name, write it without the variable"
 
   static func emptyVariable(in word: Word, of user: String) -> ShellError {
     .badArguments(
@@ -286,7 +310,7 @@ extension Word {
   /// True for `envs/$name` and `$root/config` if the variable is empty, but not for `config$suffix`.
   package var hasEmptyVariableAsSegment: Bool {
     let slash = DirectoryPath.separator
-    return !bytes.isEmpty
+    return !bytes.isEmpty && origin != .hereDocument
       && valueParts.contains { part in
         let before = bytes[..<part.lowerBound].last ?? slash
         let after = bytes[part.upperBound...].first ?? slash

@@ -42,6 +42,7 @@ extension Session {
   package func run(_ parsed: CommandTable.Parsed, from viewpoint: Viewpoint? = nil, on output: Console? = nil)
     async throws
   {
+    if let pending = parsed.pending { return try await run(parsed, after: pending, from: viewpoint, on: output) }
     var position = position
     if let viewpoint { position.viewpoint = viewpoint }
     if let stagedOverlay { position.etcd = stagedOverlay }
@@ -180,15 +181,16 @@ extension Invocation {
       && command.effects.isDisjoint(with: Session.waitingEffects)
   }
 
-  /// Runs the command inside a wrapper. An alias is bound again on each run, to get its variables' current values.
+  /// Runs the command inside a wrapper.
   ///
   /// - Parameter output: receives the output in place of the wrapper's pipe, file or console.
   package func runInner(on output: Console? = nil) async throws {
     guard var inner else { preconditionFailure("\(command.name) has no command inside it") }
-    if let call = inner.aliasUse {
+    if let (statement, call) = inner.source {
       let (redirection, context) = (inner.redirection, inner.context)
-      inner = try session.line(Statement(words: []), parsedAs: call).command.get()
+      inner = try session.line(statement, parsedAs: call).validCommand()
       (inner.redirection, inner.context) = (redirection, context)
+      inner.isBackground = false  // The & belongs to the wrapper.
     }
     inner.context.syntax = context.syntax
     try await session.run(inner, on: output ?? divertedOutput)

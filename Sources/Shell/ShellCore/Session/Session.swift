@@ -228,7 +228,9 @@ package final class Session: Sendable {
 
   package var variables: Variables { state.withLock { $0.variables } }
 
-  package func changeVariables(_ body: (inout Variables) -> Void) { state.withLock { body(&$0.variables) } }
+  package func changeVariables(_ body: (inout Variables) throws -> Void) rethrows {
+    try state.withLock { try body(&$0.variables) }
+  }
 
   /// The kind of line that `txn` is asking for, so that Tab completes such lines instead of commands; otherwise nil.
   package var transactionPart: TransactionPart? {

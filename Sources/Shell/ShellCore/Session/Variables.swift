@@ -1,4 +1,5 @@
 import Essentials
+import Keyspace
 import Platform
 import ShellFlags
 import ShellLanguage
@@ -6,94 +7,125 @@ import ShellOutput
 import ShellTerminal
 import SystemShell
 
-/// A session's variables, which are set with `-v` or `let`.
+/// A session's variables, which are set with `-v`, an assignment or `let`.
 package struct Variables: Sendable {
   /// The size limit for a variable that is passed to a program. Linux can't start a program with a much longer one.
   private static let environmentValueLimit = 100_000
 
   package private(set) var values: [String: [UInt8]] = [:]
+  /// The bytes of all ``values``.
+  private var size = 0
 
-  /// The names that were set with `-v`, and have not been overwritten by `let`.
+  /// The names that were set with `-v`, and have not been overwritten.
   package private(set) var parameters: Set<String> = []
-  /// The variables whose value ends in an empty variable, as in `let prefix = echo /tenants/$name` with no name.
-  private var openEnded: Set<String> = []
   /// The variables that may need hiding, with the reasons: credentials, and values computed from credentials or keys.
   package private(set) var traced: [String: TracedValue] = [:]
   /// The variables that hold an item of `each`.
   private(set) var items: [String: ItemKind] = [:]
-  /// True in a check of a script, where made-up values stand for the results of `let`.
+  private var gaps: [String: [Int]] = [:]  // See `InsertedValue`.
+  private var nulls: Set<String> = []
+  /// The names whose assignment has failed. The environment must not stand in for them.
+  private var failed: Set<String> = []
+  /// The values that a script has given to the environment's ETCDCTL_ variables.
+  private var exported: [String: [UInt8]] = [:]
+  /// True in a check of a script, where made-up values stand for the results of commands.
   package var hasPlaceholders = false
 
   package init() {}
 
   /// Sets a variable from `-v`.
   package mutating func setParameter(_ value: [UInt8], as name: String) {
-    set(name, to: value)
+    set(name, to: InsertedValue(value))
     parameters.insert(name)
   }
 
-  /// Sets a variable to the result of a `let`.
-  ///
-  /// - Parameters:
-  ///   - revision: kept as `NAME_revision`; nil if the command had none.
-  ///   - source: the last word of the command, which may be the value itself.
-  ///   - trace: the evidence that the command's output is secret, and the keys that it was read from.
-  package mutating func keep(
-    _ value: [UInt8], revision: Int64?, as name: String, from source: Word? = nil, trace: TracedValue? = nil
-  ) {
-    if let source, source.bytes == value, source.endsInEmptyVariable(asPrefix: true) {
-      openEnded.insert(name)
-    } else {
-      openEnded.remove(name)
+  /// Sets a variable, and `NAME_revision` if the value has a revision.
+  package mutating func assign(_ value: InsertedValue, to name: String) throws(ShellError) {
+    let total = size - (values[name]?.count ?? 0) + value.bytes.count
+    guard total <= SizeLimit.small.bytes || total <= SizeLimit.variables.bytes else {
+      throw ShellError(
+        "there is no room for the variable \(name)", cause: SizeLimit.variables.refusalCause,
+        remedy: "empty a large variable with `NAME=`, or write the data to a file with `> FILE`",
+        status: ExitStatus.invalidInput)
     }
-    set(name, to: value, trace: trace)
-    // In `let quota = echo $tenant/quota`, the result is a full name too.
-    items[name] = source?.bytes == value && source?.hasListedName(at: 0) == true ? .key : nil
-    parameters.remove(name)
-    values["\(name)_revision"] = revision.map { Array("\($0)".utf8) }
+    set(name, to: value)
+    if let revision = value.revision { set("\(name)_revision", to: InsertedValue(Array("\(revision)".utf8))) }
+  }
+
+  /// Sets a variable to a command's result, which also outdates an earlier result's revision.
+  package mutating func keep(_ result: InsertedValue, as name: String) throws(ShellError) {
+    try assign(result, to: name)
+    if result.revision == nil { set("\(name)_revision", to: nil) }
+  }
+
+  /// - Parameter value: nil if it is not known.
+  mutating func export(_ value: [UInt8]?, as name: String) {
+    exported[name] = value
+    if value == nil { failed.insert(name) } else { failed.remove(name) }
   }
 
   /// Sets the variable of `each`.
   package mutating func bind(_ name: String, to item: Item) {
-    set(name, to: item.bytes, trace: item.trace)
-    items[name] = item.kind
-    parameters.remove(name)
-    openEnded.remove(name)
+    set(name, to: InsertedValue(item.bytes, trace: item.trace, item: item.kind))
   }
 
   /// Gives a variable the state that it had in `earlier`, where it may not have existed.
   package mutating func restore(_ name: String, from earlier: Variables) {
-    values[name] = earlier.values[name]
-    traced[name] = earlier.traced[name]
-    items[name] = earlier.items[name]
+    set(name, to: earlier.value(of: name, readingEnvironment: false))
     if earlier.parameters.contains(name) { parameters.insert(name) }
-    if earlier.openEnded.contains(name) { openEnded.insert(name) }
   }
 
-  /// Unsets a variable whose `let` has failed, so that later lines can't use an old value.
+  /// Unsets a variable whose assignment has failed, so that later lines can't use an old value.
   mutating func remove(_ name: String) {
-    values[name] = nil
-    values["\(name)_revision"] = nil
+    set(name, to: nil)
+    set("\(name)_revision", to: nil)
+    failed.insert(name)
+  }
+
+  private mutating func set(_ name: String, to value: InsertedValue?) {
+    size += (value?.bytes.count ?? 0) - (values[name]?.count ?? 0)
+    values[name] = value?.bytes
+    traced[name] = value.flatMap { Self.trace(of: $0, in: name) }
+    items[name] = value?.item
+    gaps[name] = value?.gaps.isEmpty == false ? value?.gaps : nil
+    if value?.hasNull == true { nulls.insert(name) } else { nulls.remove(name) }
     parameters.remove(name)
   }
 
-  private mutating func set(_ name: String, to value: [UInt8], trace: TracedValue? = nil) {
-    values[name] = value
-    var trace = trace ?? TracedValue(value)
-    let ownEvidence = Secrets.evidence(forVariable: name, holding: Data(value))
+  /// The value's own trace, with the evidence of a name such as `DB_PASSWORD`. Nil if there is nothing to trace.
+  static func trace(of value: InsertedValue, in name: String) -> TracedValue? {
+    var trace = value.trace ?? TracedValue(value.bytes)
+    let ownEvidence = Secrets.evidence(forVariable: name, holding: Data(value.bytes))
     if ownEvidence != .none {
-      trace.bytes = value
+      trace.bytes = value.bytes
       trace.evidence = max(ownEvidence, trace.evidence)
     }
-    let needsTracing = trace.evidence != .none || !trace.sourceKeys.isEmpty
-    traced[name] = needsTracing ? trace : nil
+    return trace.evidence != .none || !trace.sourceKeys.isEmpty ? trace : nil
+  }
+
+  /// - Parameter readingEnvironment: true to take the environment's variable if etch has none of that name.
+  package func value(of name: String, readingEnvironment: Bool = true) -> InsertedValue? {
+    guard let bytes = values[name] else { return readingEnvironment ? environmentValue(of: name) : nil }
+    var value = InsertedValue(bytes, trace: traced[name], item: items[name])
+    if !gaps.isEmpty { value.gaps = gaps[name] ?? [] }
+    value.hasNull = nulls.contains(name)
+    return value
+  }
+
+  private func environmentValue(of name: String) -> InsertedValue? {
+    let inherited = getenv(name).map { Array(UnsafeRawBufferPointer(start: $0, count: strlen($0))) }
+    guard !failed.contains(name), var value = (exported[name] ?? inherited).map({ InsertedValue($0) }) else {
+      return nil
+    }
+    value.trace = traced[name] ?? Self.trace(of: value, in: name)
+    return value
   }
 
   /// Hides the variable from now on, because it has been written to a key with a secret name.
   mutating func hide(_ name: String) {
-    guard let value = values[name] else { return }
-    var trace = traced[name] ?? TracedValue(value)
-    trace.bytes = value
+    guard let value = value(of: name) else { return }
+    var trace = value.trace ?? TracedValue(value.bytes)
+    trace.bytes = value.bytes
     trace.evidence = max(trace.evidence, .name)
     traced[name] = trace
   }
@@ -105,48 +137,31 @@ package struct Variables: Sendable {
     }
   }
 
-  /// The ``traced`` values of the variables that a system shell line refers to.
-  func tracedValues(namedIn line: String) -> [TracedValue] {
-    traced.filter { Self.isNamed($0.key, in: line) }.map(\.value)
-  }
+  /// The traces of the variables that a system shell line refers to.
+  func tracedValues(namedIn line: String) -> [TracedValue] { Self.names(in: line).compactMap { value(of: $0)?.trace } }
 
-  /// Replaces the variables in a word by their values. Leaves the word as it is if one of them is not set.
-  package func replace(in word: inout Word, _ references: [Word.Reference], keepingJSON keepsJSON: Bool)
+  /// Replaces the plain variables in a word by their values. Leaves the word as it is if one of them is not set.
+  package func replace(in word: inout Word, readingEnvironment: Bool = true, asJSON json: JSONQuoting? = nil)
     throws(ShellError)
   {
-    guard references.allSatisfy({ values[$0.name] != nil }) else { return }
-    if !traced.isEmpty { word.tracedValues += references.compactMap { traced[$0.name] } }
-    if let first = references.first, first.place == word.bytes.indices { word.variableName = first.name }
-    let references = items.isEmpty ? references : references.map { absorbingSlash(after: $0, in: word) }
-    try word.replace(references, keepingJSON: keepsJSON) { values[$0] ?? [] }
-    if !items.isEmpty {
-      word.itemParts = zip(references, word.valueParts).compactMap { reference, range in
-        items[reference.name].map { Word.ItemPart(range: range, kind: $0) }
-      }
+    var insertions: [Word.Insertion] = []
+    for (name, place) in word.references {
+      guard let value = value(of: name, readingEnvironment: readingEnvironment) else { return }
+      insertions.append(.init(value, of: name, at: place))
     }
-    // If the last value ended in an empty variable, add an empty part, so that the checks for empty variables find it.
-    if let last = references.last, openEnded.contains(last.name), let end = word.valueParts.last?.upperBound {
-      word.valueParts.append(end..<end)
-    }
-  }
-
-  /// Extends the reference over the next slash if its item ends in one, so that `$tenant/quota` has a single slash.
-  private func absorbingSlash(after reference: Word.Reference, in word: Word) -> Word.Reference {
-    let (name, place) = reference
-    let slash = UInt8(ascii: "/")
-    guard items[name] != nil, values[name]?.last == slash, word.bytes[place.upperBound...].first == slash else {
-      return reference
-    }
-    return (name, place.lowerBound..<(place.upperBound + 1))
+    if !insertions.isEmpty { try word.insert(insertions, asJSON: json) }
   }
 
   /// The variable that a name was probably meant to be.
   func name(similarTo name: String) -> String? { NearMiss.best(for: name, among: values.keys.sorted()) }
 
   func advice(forUnknown name: String) -> String {
-    if getenv(name) != nil { return "to copy the environment variable, start etch with `-v \(name)`" }
+    if failed.contains(name) { return "etch has no value from the line that was to set it" }
+    if getenv(name) != nil {
+      return "to use the environment's variable here, first write `\(name)=$\(name)`, or start etch with `-v \(name)`"
+    }
     let suggestion = self.name(similarTo: name).map { "did you mean $\($0)? Otherwise, " } ?? ""
-    return suggestion + "set the variable with `-v \(name)=VALUE` or `let`"
+    return suggestion + "set the variable with `\(name)=VALUE` or `-v \(name)=VALUE`"
   }
 
   /// The variables as environment entries for a system shell line. Omits values that are binary or too long, and throws
@@ -157,7 +172,7 @@ package struct Variables: Sendable {
       let text = String(validating: value, as: UTF8.self)
       if let text, value.count < Self.environmentValueLimit, !value.contains(0) {
         environment.append((name, text))
-      } else if Self.isNamed(name, in: line) {
+      } else if Self.names(in: line).contains(name) {
         throw ShellError(
           "cannot pass the variable \(name) to an external program",
           cause: value.count < Self.environmentValueLimit
@@ -180,11 +195,40 @@ package struct Variables: Sendable {
     return SystemLine.stateBuiltins.contains(name) || others.contains(name) || findsProgram(name)
   }
 
-  /// True if the line has `$NAME`, `${NAME…}` or `${#NAME}`.
-  private static func isNamed(_ name: String, in line: String) -> Bool {
-    line.utf8.split(separator: UInt8(ascii: "$"), omittingEmptySubsequences: false).dropFirst().contains { text in
-      text.drop { $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "#") }.prefix(while: Word.isNameCharacter)
-        .elementsEqual(name.utf8)
+  /// The names in each `$NAME`, `${NAME…}` and `${#NAME}`.
+  private static func names(in line: String) -> Set<String> {
+    let texts = line.utf8.split(separator: UInt8(ascii: "$"), omittingEmptySubsequences: false).dropFirst()
+    return Set(
+      texts.map { text in
+        let name = text.drop { $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "#") }.prefix(while: Word.isNameCharacter)
+        return String(decoding: name, as: UTF8.self)
+      })
+  }
+}
+
+extension InsertedValue {
+  /// The value of a word whose variables have been replaced, as `let NAME = echo WORD` would store it.
+  init(_ word: Word) {
+    self.init(word.bytes, trace: ValueTrace.combining(word.tracedValues, into: word.bytes))
+    takeFacts(from: word)
+    revision = word.revision
+  }
+
+  /// Keeps what the guards know about a word with the same bytes.
+  mutating func takeFacts(from word: Word) {
+    // In `quota=$tenant/quota`, the result is a full name too.
+    if word.hasListedName(at: 0) {
+      item = word.endsInListedDirectory ? .directory : .key
+    } else if let last = word.itemParts.last, last.range.upperBound == bytes.count {
+      let isWhole = last.range.lowerBound == 0
+      if isWhole ? last.kind == .row || bytes.last == DirectoryPath.separator : last.kind == .directory {
+        item = isWhole ? last.kind : .text
+      }
     }
+    let offsets = word.valueParts.lazy.filter(\.isEmpty).map(\.lowerBound).filter { [bytes] offset in
+      offset == 0 || offset >= bytes.count || bytes[offset - 1] == DirectoryPath.separator
+    }
+    gaps = bytes.isEmpty ? [] : Set(offsets.map { min($0, word.bytes.count) }).sorted()
+    hasNull = word.hasNull
   }
 }

@@ -15,6 +15,9 @@ extension CommandTable: Grammar {
     }
   }
 
+  package var variableCommand: any CommandSyntax { Command.variable }
+  package var programCommand: any CommandSyntax { Command.program }
+
   package func hasSubcommands(_ word: String) -> Bool { !family(canonicalFirstWord(word)).isEmpty }
 
   package func operands(of simple: SimpleCommand) -> [Operand] {
@@ -80,7 +83,7 @@ extension Command: CommandSyntax {
     var parameter = 0
     for (position, word) in zip(arguments.indices, arguments) {
       // A variable never names a command, so it fills an optional parameter whatever its value.
-      if !word.mayHaveVariables { parameter = parameterIndex(of: word, from: parameter) }
+      if !word.mayHaveVariables || word.isAssignment { parameter = parameterIndex(of: word, from: parameter) }
       if parameters[parameter].kind == .command { return position }
       parameter += 1
     }

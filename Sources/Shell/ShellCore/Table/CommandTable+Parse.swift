@@ -16,35 +16,46 @@ extension CommandTable {
     package var redirection: Redirection?
     private(set) var nesting: Nesting?
 
-    /// Holds the next three properties on the heap, because few lines have them, and every line is copied several times.
+    /// Holds the next properties on the heap, because few lines have them, and every line is copied several times.
     final class Nesting: Sendable {
       let inner: Parsed?
-      let aliasUse: Call?
+      let source: Source?
       let loop: Loop?
+      let pending: PendingWords?
 
-      init(inner: Parsed?, aliasUse: Call?, loop: Loop?) {
+      init(inner: Parsed?, source: Source?, loop: Loop?, pending: PendingWords?) {
         self.inner = inner
+        self.source = source
         self.loop = loop
-        self.aliasUse = aliasUse
+        self.pending = pending
       }
     }
+
+    /// A tree with its variables still in place, and the statement that it belongs to.
+    typealias Source = (statement: Statement, call: Call)
 
     /// The command that a wrapper such as `time` or `let` runs. For `each` and `put`, the command before the pipe.
     package var inner: Parsed? {
       get { nesting?.inner }
-      set { nesting = Nesting(inner: newValue, aliasUse: aliasUse, loop: loop) }
+      set { nesting = Nesting(inner: newValue, source: source, loop: loop, pending: pending) }
     }
 
-    /// The tree with its variables still in place, if the command comes from an alias.
-    var aliasUse: Call? {
-      get { nesting?.aliasUse }
-      set { nesting = Nesting(inner: inner, aliasUse: newValue, loop: loop) }
+    /// Set if a wrapper must bind the command again for each run, because its variables may have changed.
+    var source: Source? {
+      get { nesting?.source }
+      set { nesting = Nesting(inner: inner, source: newValue, loop: loop, pending: pending) }
     }
 
     /// The part of the line after `each`.
     package var loop: Loop? {
       get { nesting?.loop }
-      set { nesting = Nesting(inner: inner, aliasUse: aliasUse, loop: newValue) }
+      set { nesting = Nesting(inner: inner, source: source, loop: newValue, pending: pending) }
+    }
+
+    /// Set if the command's words have a `$(…)`. Until that has run, ``words`` and ``flags`` have a placeholder for it.
+    package var pending: PendingWords? {
+      get { nesting?.pending }
+      set { nesting = Nesting(inner: inner, source: source, loop: loop, pending: newValue) }
     }
 
     package init(command: Command, words: [Word] = [], flags: FlagValues = FlagValues()) {

@@ -92,7 +92,7 @@ struct Highlighter: Sendable {
     for word in words where !word.variableParts.isEmpty {
       for variable in line.variables where word.span.contains(variable.range.lowerBound) {
         let isBeingTyped = variable.range.upperBound == line.places.count
-        let isKnown = variables.values[variable.name] != nil
+        let isKnown = variables.value(of: variable.name) != nil
         if !isKnown, isBeingTyped, variables.values.keys.contains(where: { $0.hasPrefix(variable.name) }) { continue }
         for index in variable.range { styles[index] = isKnown ? Style.variable : Style.bad }
       }
@@ -159,7 +159,7 @@ struct Highlighter: Sendable {
     switch table.expectation(for: role, typed: word.bytes) {
     case .command:
       // The program's own flags may stand before the command.
-      if word.looksLikeFlag { return nil }
+      if word.looksLikeFlag || word.isAssignment { return nil }
       let otherNames = settings.aliases.keys + Translator.firstWords
       let isKnown = otherNames.contains(word.text) || table.beginsCommand(word.text)
       return nameStyle(isKnown: isKnown, among: otherNames + table.commands.flatMap { [$0.name] + $0.aliases })

@@ -68,7 +68,7 @@ struct PromptInterpreter: Sendable {
     if try await updateEnvironment(command) { return }
     try refuseMisplacedCommands(in: command)
     try refuseMissingKey(in: command)
-    let mayBeFromRunbook = command.pasted != nil || !command.isChanged  // A pasted or untranslated line.
+    let mayBeFromRunbook = command.kind.unwrapped != nil || !command.isChanged  // A pasted or untranslated line.
     if mayBeFromRunbook { try await runbook.check(command.line, of: command.kind) }
     switch command.meaning {
     case .advice(let advice): throw ShellError("etch has no equivalent of this command", remedy: advice)
@@ -102,8 +102,6 @@ struct PromptInterpreter: Sendable {
     guard words.contains(where: \.isClientVariable) else { return false }
     if case .export = command.kind {
       try await runbook.check(command.line, of: command.kind)
-    } else if words.allSatisfy({ $0.assignment != nil }) {
-      try await runbook.check(command.line, of: .export(Array(words)))
     } else if words.first?.text == "unset" {
       for word in words.dropFirst() { session.script.exported[word.text] = nil }
     } else {

@@ -25,7 +25,8 @@ enum MisreadCommand {
     case "find" where word.text.hasPrefix("/") && !word.text.contains(where: "*?[".contains):  // A path, not a glob.
       return ([Word("keys"), word], "find needs a pattern")
     case "put", "set":  // `put KEY=VALUE` becomes `put KEY VALUE`, unless parsing dropped quotes or backslashes.
-      guard !word.looksLikeFlag, word.sourceIfLossy == nil, let equals = word.bytes.firstIndex(of: UInt8(ascii: "=")),
+      guard !word.looksLikeFlag, word.sourceIfLossy == nil, word.expansions.isEmpty,
+        let equals = word.bytes.firstIndex(of: UInt8(ascii: "=")),
         equals > 0
       else { return nil }
       return (put(word.part(0..<equals), word.part(equals + 1..<word.bytes.count)), ExtraArguments.equalsSignReason)

@@ -27,7 +27,7 @@ struct Translation {
   var pasted: PastedCommand? { kind.pasted }
   var statement: Statement { line.statement }
   /// The typed command without a pasted program name and connection flags.
-  var original: Statement { pasted?.statement ?? typed }
+  var original: Statement { kind.unwrapped ?? typed }
   var isChanged: Bool { meaning != .command || statement != original }
   var isValid: Bool { meaning == .command && (try? line.validCommand()) != nil }
   /// The parsed command and those nested in it, as in `time get K`. Empty if the line does not parse.

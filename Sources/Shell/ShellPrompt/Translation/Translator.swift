@@ -43,7 +43,7 @@ struct Translator: Sendable {
   func understands(_ translation: Translation) -> Bool {
     let words = translation.statement.words
     if translation.isValid || translation.meaning == .identity { return true }
-    return words.contains(where: \.mayHaveVariables) && table.beginsCommand(words[0].text)
+    return words.contains(where: \.mayHaveVariables) && (table.beginsCommand(words[0].text) || words[0].isAssignment)
   }
 
   /// Whether a final `&&`, `||` or `|` continues the line. False if the operator is part of an alias's definition.
@@ -55,7 +55,7 @@ struct Translator: Sendable {
 
   func translate(command typed: Statement) -> Translation {
     let kind = LineKind(typed, table, settings, exported: exported)
-    var translation = Translation(typed: typed, kind: kind, line: parse(kind.pasted?.statement ?? typed))
+    var translation = Translation(typed: typed, kind: kind, line: parse(kind.unwrapped ?? typed))
     let statement = translation.statement.withoutTrailingSemicolon
     if let misread = MisreadCommand.correction(of: statement) {
       translation.meaning = misread.meaning

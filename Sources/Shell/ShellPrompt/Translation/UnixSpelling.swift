@@ -61,13 +61,9 @@ enum UnixSpelling {
       reason: "this command does not take -f in etch", isCertain: true)
   }
 
-  /// `NAME=VALUE`, as in runbooks. Skips a word that has a backtick, or whose parsing dropped quotes or backslashes.
-  private static func assignment(_ typed: [Word]) -> Rewrite? {
-    let words = Array(typed.drop { $0.text == "export" })
-    guard words.count == 1, words[0].sourceIfLossy == nil, !words[0].bytes.contains(UInt8(ascii: "`")),
-      let (name, value) = words[0].assignment
-    else { return nil }
-    return Rewrite(
-      words: ["let", name, "=", "echo"].map { Word($0) } + [value], reason: "etch sets variables with `let`")
+  /// `export NAME=VALUE`, as in runbooks.
+  private static func assignment(_ words: [Word]) -> Rewrite? {
+    guard words.count == 2, words[0].text == "export", words[1].isAssignment else { return nil }
+    return Rewrite(words: [words[1]], reason: "programs get all of etch's variables")
   }
 }

@@ -46,7 +46,7 @@ extension Parser {
     do throws(ShellError) {
       statement = try Tokenizer.firstStatement(in: source, at: place, rule: systemLineRule) ?? statement
       if !isTyped { for index in statement.words.indices { statement.words[index].move(to: origin) } }
-      call = parse(statement.words, Context(depth: context.depth + 1))
+      call = parse(statement.words, Context(depth: context.depth + 1, expansionDepth: context.expansionDepth))
     } catch {
       statement.words = [Word](roughlySplitting: String(decoding: source, as: UTF8.self))
       call = .unreadable(statement.words, because: error)

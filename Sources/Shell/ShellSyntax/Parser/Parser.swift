@@ -14,6 +14,8 @@ package struct Parser: Sendable {
   /// What the enclosing parts of the line mean for a command.
   struct Context {
     var depth = 0
+    /// The number of expansions around the command.
+    var expansionDepth = 0
     var isBackground = false
     /// False to find only the commands before the first pipe, and no problems. That is enough at each keystroke.
     var isThorough = true
@@ -28,6 +30,9 @@ package struct Parser: Sendable {
     parse(statement.words, Context(isBackground: statement.isBackground))
   }
 
+  /// Parses the statement in a `$(…)`.
+  package func parse(substituted statement: Statement) -> Call { parse(statement.words, Context(expansionDepth: 1)) }
+
   /// True if the word is an alias, or begins the name of a command.
   package func beginsCommand(_ word: String) -> Bool { grammar.beginsCommand(word) || aliases[word] != nil }
 
@@ -40,7 +45,7 @@ package struct Parser: Sendable {
     }
     let words = expandingAlias(in: typed)
     let firstOperator = Statement(words: words).commandEnd
-    let name = grammar.name(in: words[..<firstOperator])
+    let name = name(in: words[..<firstOperator], context)
     func command(upTo end: Int) -> SimpleCommand {
       SimpleCommand(name.command, words: Array(words[..<end]), nameCount: name.end, earlyFlags: name.earlyFlags)
     }
@@ -49,7 +54,11 @@ package struct Parser: Sendable {
       let start = name.command?.startOfCommand(in: words[name.end..<firstOperator])
     {
       var wrapper = command(upTo: start)
-      if context.isThorough { wrapper.problems = TextRule.problems(inWordsOf: wrapper) }
+      if context.isThorough {
+        let problem = readExpansions(in: &wrapper, context)
+        wrapper.problems = TextRule.problems(inWordsAt: site(of: wrapper, before: nil, context))
+        if let problem { wrapper.problems.append(problem) }
+      }
       var inner = context
       inner.depth += 1
       return .wrapper(wrapper, around: parse(Array(words[start...]), inner))
@@ -61,9 +70,28 @@ package struct Parser: Sendable {
     simple.redirections = Redirections(words[end...])
     guard context.isThorough else { return .command(simple) }
     let consumer = takeConsumer(from: &simple, context)
-    simple.problems = TextRule.problems(
-      at: TextRule.Site(command: simple, consumer: consumer, isBackground: context.isBackground, parser: self))
+    let problem = readExpansions(in: &simple, context)
+    simple.problems = TextRule.problems(at: site(of: simple, before: consumer, context))
+    if let problem { simple.problems.append(problem) }
     return consumer.map { .pipe(simple, into: $0) } ?? .command(simple)
+  }
+
+  private func site(of command: SimpleCommand, before consumer: Consumer?, _ context: Context) -> TextRule.Site {
+    TextRule.Site(
+      command: command, consumer: consumer, isBackground: context.isBackground,
+      isSubstituted: context.expansionDepth > 0, parser: self)
+  }
+
+  private func name(in words: ArraySlice<Word>, _ context: Context) -> CommandName {
+    let name = grammar.name(in: words)
+    guard name.command == nil else { return name }
+    // The settings before a program, as in `TZ=UTC date`, are a part of its words.
+    if context.expansionDepth > 0, let first = words.first(where: { !$0.isAssignment }), first.origin != .variable,
+      !first.looksLikeFlag, !first.mayHaveVariables, first.sign == nil, !beginsCommand(first.text)
+    {
+      return CommandName(grammar.programCommand, end: 0)
+    }
+    return words[0].isAssignment ? CommandName(grammar.variableCommand, end: 0) : name
   }
 
   // MARK: Aliases
@@ -153,5 +181,9 @@ extension Word {
     line = typed.line
     column = typed.column
     span = typed.span
+    for index in expansions.indices {
+      expansions[index].line = typed.line
+      expansions[index].column = typed.column
+    }
   }
 }

@@ -26,6 +26,7 @@ extension TextRule {
   static func embeddedOperator(_ site: Site) -> ShellError? {
     func mayHaveOperator(_ word: Word) -> Bool {
       word.endsBare && (word.origin == .bare || word.mayHaveVariables) && word.bytes.contains(where: \.isOperatorSign)
+        && word.expansions.isEmpty
         && word.sign == nil && word.attachedOperator == nil && !word.joinsCommands
     }
     guard site.command.arguments.contains(where: mayHaveOperator) else { return nil }
@@ -86,10 +87,11 @@ extension TextRule {
         remedy: "remove the trailing &; a job can only write to a file, as in `watch KEY > FILE &`", at: sign)
     }
     // Refuse expansions such as `$(date)`. `$'…'` is allowed, because it is only a form of quoting.
-    guard BashText(output.words).expansions.contains(where: { !$0.hasPrefix("$'") }) else { return nil }
+    let hasExpansion = BashText(output.words).expansions.contains { !$0.hasPrefix("$'") }
+    guard hasExpansion || output.words.contains(where: { !$0.expansions.isEmpty }) else { return nil }
     return .badArguments(
       "the file name of a background job can expand only ~ and $NAME",
-      remedy: "compute the name first, as in `let day = !date +%F`, and then use $day", at: output.words.first)
+      remedy: "compute the name first, as in `day=$(date +%F)`, and then use $day", at: output.words.first)
   }
 
   /// `put /a < A B`, `put /a > LOG < FILE`

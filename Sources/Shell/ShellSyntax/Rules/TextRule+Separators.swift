@@ -80,8 +80,8 @@ extension TextRule {
     return .badArguments(
       "`export` exports the keys under a prefix; it does not set environment variables",
       remedy: """
-        use `connect ENDPOINTS` to switch clusters, or `let NAME = echo VALUE` to set a variable; to export the keys \
-        with this prefix, add --prefix
+        use `connect ENDPOINTS` to switch clusters, or NAME=VALUE to set a variable, which programs get too; to export \
+        the keys with this prefix, add --prefix
         """,
       at: words[0])
   }

@@ -3,9 +3,9 @@ import ShellLanguage
 // The rules for single words, which see them before their variables are replaced.
 extension TextRule {
   /// `<file`, `|jq`, `2>/dev/null`
-  static func attachedOperator(at index: Int, in words: [Word], of command: SimpleCommand) -> ShellError? {
+  static func attachedOperator(at index: Int, in words: [Word], _ site: Site) -> ShellError? {
     let isComparison = index > 0 && words[index - 1].bytes.last == UInt8(ascii: ")")  // As in `mod(/a) >3`.
-    guard let sign = words[index].attachedOperator, !isComparison, command.command?.takesNodeGroups != true else {
+    guard let sign = words[index].attachedOperator, !isComparison, site.command.command?.takesNodeGroups != true else {
       return nil
     }
     let fix =
@@ -16,42 +16,62 @@ extension TextRule {
       remedy: "\(fix), or quote the argument to keep it as typed", at: words[index])
   }
 
-  /// `$(date)`, and a word or several in backticks. Backticks within a word are text, as in Traefik's rules.
-  static func commandSubstitution(at index: Int, in words: [Word], of command: SimpleCommand) -> ShellError? {
+  /// A word or several in backticks. Backticks within a word are text, as in Traefik's rules.
+  static func backticks(at index: Int, in words: [Word], _ site: Site) -> ShellError? {
     let backtick = UInt8(ascii: "`")
     let word = words[index]
-    if word.beginsWithBacktick {
-      let closing = word.bytes.dropFirst().firstIndex(of: backtick)
-      // Search only up to the next word that opens backticks, which gets its own turn.
-      let end = words[(index + 1)...].first { $0.beginsWithBacktick || ($0.endsBare && $0.bytes.last == backtick) }
-      let isClosed = closing.map { $0 == word.bytes.count - 1 } ?? (word.endsBare && end?.bytes.last == backtick)
-      if isClosed { return .commandSubstitution("backticks", in: word) }
-    }
-    return word.partsThatMayHaveExpansions.contains { $0.contains("$(") } ? .commandSubstitution("$(…)", in: word) : nil
+    guard word.beginsWithBacktick else { return nil }
+    let closing = word.bytes.dropFirst().firstIndex(of: backtick)
+    // Search only up to the next word that opens backticks, which gets its own turn.
+    let end = words[(index + 1)...].first { $0.beginsWithBacktick || ($0.endsBare && $0.bytes.last == backtick) }
+    let isClosed = closing.map { $0 == word.bytes.count - 1 } ?? (word.endsBare && end?.bytes.last == backtick)
+    return isClosed ? .backticks(in: word) : nil
   }
 
-  /// `${name:-default}`
-  static func variableModifier(at index: Int, in words: [Word], of command: SimpleCommand) -> ShellError? {
-    let hasModifier = words[index].partsThatMayHaveExpansions.contains { $0.contains(/\$\{#?\w+[-:=?+#%\/]/) }
+  /// `$1` or `$?` as a whole argument, or as a segment of a key. In a longer word it may be a price or a template.
+  static func specialParameter(at index: Int, in words: [Word], _ site: Site) -> ShellError? {
+    let word = words[index]
+    guard word.template == nil, word.hasOtherDollar else { return nil }
+    let hasClauses = [.requests, .comparisons].contains(site.command.command?.syntax)
+    let separators = hasClauses ? "/();".utf8 : "/".utf8
+    for part in word.bytes.split(whereSeparator: separators.contains) where part.count <= 8 {
+      guard word.variableParts.contains(where: { $0.contains(part.startIndex) && $0.contains(part.endIndex - 1) }),
+        String(decoding: part, as: UTF8.self).wholeMatch(of: /\$([0-9?@*#$]|\{[0-9]+\})/) != nil
+      else { continue }
+      let isWhole = part.count + (hasClauses && word.endsInSemicolon ? 1 : 0) == word.bytes.count
+      let isKeyInClause =
+        hasClauses && (word.bytes.contains(UInt8(ascii: "(")) || ["put", "get", "del"].contains(words[index - 1].text))
+      let isKey = site.parser.grammar.operands(of: site.command).contains {
+        $0.word.hasPosition(of: word) && [.key, .optionalKey, .directory].contains($0.kind)
+      }
+      if isWhole || isKeyInClause || isKey { return .specialParameter(at: word) }
+    }
+    return nil
+  }
+
+  /// `${#name}`, `${name^^}`
+  static func variableModifier(at index: Int, in words: [Word], _ site: Site) -> ShellError? {
+    let hasModifier = words[index].partsThatMayHaveExpansions.contains { $0.contains(Word.foreignModifier) }
     return hasModifier ? .variableModifier(in: words[index]) : nil
   }
 
   /// `$command /a`, `lease $verb`. Data must not become a command.
-  static func variableAsCommand(at index: Int, in words: [Word], of command: SimpleCommand) -> ShellError? {
+  static func variableAsCommand(at index: Int, in words: [Word], _ site: Site) -> ShellError? {
     let word = words[index]
-    guard command.command == nil, index == command.nameCount - 1, !word.looksLikeFlag, !word.references.isEmpty else {
-      return nil
-    }
+    guard site.command.command == nil, index == site.command.nameCount - 1, !word.looksLikeFlag,
+      word.startOfFirstVariable != nil
+    else { return nil }
     return .badArguments(
       "the command name comes from a variable",
-      remedy: "write the command name literally; to set a variable to text, use `let NAME = echo TEXT`", at: word)
+      remedy: "write the command name literally, or put ! before a program; to set a variable, write NAME=VALUE",
+      at: word)
   }
 
   /// `--$flag`
-  static func variableAsFlag(at index: Int, in words: [Word], of command: SimpleCommand) -> ShellError? {
+  static func variableAsFlag(at index: Int, in words: [Word], _ site: Site) -> ShellError? {
     let word = words[index]
-    guard word.looksLikeFlag, index < command.nameCount || command.command?.readsFlags != false,
-      let start = word.references.first?.place.lowerBound, !word.bytes[..<start].contains(UInt8(ascii: "=")),
+    guard word.looksLikeFlag, index < site.command.nameCount || site.command.command?.readsFlags != false,
+      let start = word.startOfFirstVariable, !word.bytes[..<start].contains(UInt8(ascii: "=")),
       !words[..<index].contains(where: { $0.bytes.elementsEqual("--".utf8) })
     else { return nil }
     return .badArguments(
@@ -61,17 +81,20 @@ extension TextRule {
 }
 
 extension ShellError {
-  fileprivate static func commandSubstitution(_ syntax: String, in word: Word) -> ShellError {
-    .badArguments(
-      "command substitution with \(syntax) is not supported",
-      remedy: "use `let NAME = COMMAND` or `let NAME = !PROGRAM`, and then $NAME; \(word.adviceToQuote)", at: word)
+  static func backticks(in word: Word) -> ShellError {
+    .badArguments("backticks are not supported", remedy: "write $(COMMAND); \(word.adviceToQuote)", at: word)
   }
 
-  fileprivate static func variableModifier(in word: Word) -> ShellError {
+  static func specialParameter(at word: Word) -> ShellError {
     .badArguments(
-      "${…} supports only a variable name, not shell modifiers such as ${NAME:-default}",
-      remedy: "evaluate the expression with `let NAME = !echo \"${…}\"`, then use $NAME; \(word.adviceToQuote)",
-      at: word)
+      "etch has no $1, $? or other special parameters",
+      remedy: "give a script its arguments with `-v NAME=VALUE`; \(word.adviceToQuote)", at: word)
+  }
+
+  static func variableModifier(in word: Word) -> ShellError {
+    .badArguments(
+      "${…} supports only the modifiers :- - :? # ## % and %%",
+      remedy: "let the system shell evaluate it, as in `x=$(!echo \"${NAME^^}\")`; \(word.adviceToQuote)", at: word)
   }
 }
 
@@ -87,7 +110,24 @@ extension Word {
       }
     }
     if bytes.last.map(RequestLine.isBlank) == true { return false }  // A backslash may precede it.
-    return !mayHaveVariables || (!looksLikeFlag && (!hasBrace || partsThatMayHaveExpansions.isEmpty))
+    return !mayHaveVariables || (!looksLikeFlag && !hasOtherDollar && (!hasBrace || expansions.isEmpty))
+  }
+
+  /// True if a `$` that is outside single quotes doesn't begin `$NAME` or `${NAME}`.
+  fileprivate var hasOtherDollar: Bool {
+    variableParts.contains { part in
+      part.contains { index in
+        guard bytes[index] == UInt8(ascii: "$") else { return false }
+        let rest = bytes[(index + 1)..<part.upperBound]
+        guard rest.first == UInt8(ascii: "{") else { return !Word.isVariableName(rest.prefix(1)) }
+        let name = rest.dropFirst().prefix(while: Word.isNameCharacter)
+        return !Word.isVariableName(name) || rest.dropFirst(name.count + 1).first != UInt8(ascii: "}")
+      }
+    }
+  }
+
+  fileprivate var startOfFirstVariable: Int? {
+    [references.first?.place.lowerBound, expansions.first?.range.lowerBound].compactMap(\.self).min()
   }
 
   /// False for most words without variables, which then need no further checks.
@@ -107,32 +147,40 @@ extension Word {
     return source.starts(with: "`".utf8) || source.starts(with: "\"`".utf8)
   }
 
-  fileprivate var adviceToQuote: String {
-    "to keep the text as typed, use \(origin == .hereDocument ? "<<'EOF'" : "single quotes")"
+  var adviceToQuote: String { "to keep the text as typed, use single quotes" }
+
+  /// The forms of `${…}` that Bash has, and at which the tokenizer doesn't stop.
+  fileprivate static var foreignModifier: Regex<Substring> {
+    /\$\{(?:[#!][A-Za-z_]\w*[-:=?+#%\/\[}]|[A-Za-z_]\w*(?:\^\^?|,,?|@[A-Za-z]|\[[^\]]*\])\})/
   }
 
-  /// The error for a shell expansion in a document, which may have the syntax of other programs: `$(POD_IP)`,
-  /// `$(params.url)`, `${PORT:8080}`.
-  package var expansionInDocument: ShellError? {
-    let parts = partsThatMayHaveExpansions
-    if parts.contains(where: { $0.contains(/\$\([a-z][a-z0-9_-]*[ )]/) }) {
-      return .commandSubstitution("$(…)", in: self)
+  /// The error for a shell expansion in JSON or a here-document, which expand only `$NAME`. They may have the syntax of
+  /// other programs: `$(POD_IP)`, `$(params.url)`, `${PORT:8080}`.
+  ///
+  /// - Parameter isThorough: false to refuse only `$(command …)` and `${NAME:-…}`, for text that is more likely data.
+  package func expansionInDocument(isThorough: Bool) -> ShellError? {
+    let hasExpansion = partsThatMayHaveExpansions.contains { part in
+      guard isThorough else { return part.contains(/\$\([a-z][a-z0-9_-]*[ )]|\$\{\w+:[-=?+]/) }
+      return part.contains(/\$\((?![A-Z0-9_]+\)|[\w-]+(?:\.[\w-]+)+\))|\$\{\w+(?::[-=?+]|[-#%\/])/)
+        || part.contains(Self.foreignModifier)
     }
-    return parts.contains { $0.contains(/\$\{\w+:[-=?+]/) } ? .variableModifier(in: self) : nil
+    return hasExpansion ? expansionInDocumentError : nil
+  }
+
+  var expansionInDocumentError: ShellError {
+    .badArguments(
+      "\(origin == .hereDocument ? "a here-document" : "this text") expands only $NAME and ${NAME}",
+      remedy: "assign a variable first, as in `day=$(date +%F)`; \(adviceToKeepDollars)", at: self)
+  }
+
+  /// How to store the word's `$` as text.
+  package var adviceToKeepDollars: String {
+    "to keep the text as typed, write \\$ or use \(origin == .hereDocument ? "<<'EOF'" : "single quotes")"
   }
 
   /// Spares most words the slow regular expressions.
   fileprivate var partsThatMayHaveExpansions: [String] {
-    variableParts.filter { Self.mayHaveExpansion(bytes[$0]) }.map { String(decoding: bytes[$0], as: UTF8.self) }
-  }
-
-  /// False if the text has no `$(`, and each `${` is followed by a plain name and `}`.
-  private static func mayHaveExpansion(_ text: ArraySlice<UInt8>) -> Bool {
-    text.indices.dropLast().contains { index in
-      guard text[index] == UInt8(ascii: "$") else { return false }
-      guard text[index + 1] == UInt8(ascii: "{") else { return text[index + 1] == UInt8(ascii: "(") }
-      return !Word.isVariableName(text[(index + 2)...].prefix { $0 != UInt8(ascii: "}") })
-    }
+    hasOtherDollar ? variableParts.map { String(decoding: bytes[$0], as: UTF8.self) } : []
   }
 
   /// The operator at the start of a word such as `|jq` or `<file`. `<b>text</b>` and `>=1.2` have none.

@@ -11,12 +11,14 @@ struct TextRule: Sendable {
     /// What reads the command's output.
     let consumer: Consumer?
     let isBackground: Bool
+    /// True inside `$(…)`.
+    let isSubstituted: Bool
     let parser: Parser
   }
 
   enum Check {
     /// Examines the word at a position among a command's words, which include the file after `<`.
-    case word(@Sendable (_ index: Int, _ words: [Word], SimpleCommand) -> ShellError?)
+    case word(@Sendable (_ index: Int, _ words: [Word], Site) -> ShellError?)
     case command(@Sendable (Site) -> ShellError?)
   }
 
@@ -29,8 +31,12 @@ struct TextRule: Sendable {
     TextRule("space-after-backslash", .preventsReading, spaceAfterBackslash),
     TextRule("stray-operator", .outranksArguments, strayOperator),
     TextRule("embedded-operator", .outranksArguments, embeddedOperator),
+    TextRule("malformed-assignment", .outranksArguments, malformedAssignment),
     TextRule("attached-operator", inWords: attachedOperator),
-    TextRule("command-substitution", inWords: commandSubstitution),
+    TextRule("backticks", inWords: backticks),
+    TextRule("special-parameter", inWords: specialParameter),
+    TextRule("expansion-in-json", inWords: expansionInJSON),
+    TextRule("foreign-syntax", inWords: foreignSyntax),
     TextRule("variable-modifier", inWords: variableModifier),
     TextRule("variable-as-command", inWords: variableAsCommand),
     TextRule("variable-as-flag", inWords: variableAsFlag),
@@ -51,7 +57,7 @@ struct TextRule: Sendable {
     self.check = .command(check)
   }
 
-  private init(_ name: String, inWords check: @escaping @Sendable (Int, [Word], SimpleCommand) -> ShellError?) {
+  private init(_ name: String, inWords check: @escaping @Sendable (Int, [Word], Site) -> ShellError?) {
     self.name = name
     effect = .outranksArguments
     self.check = .word(check)
@@ -59,24 +65,25 @@ struct TextRule: Sendable {
 
   static func problems(at site: Site) -> [Problem] {
     // Most commands have nothing but a name and ordinary arguments.
-    let hasOnlyArguments = site.command.redirections.isEmpty && site.consumer == nil && !site.isBackground
+    let hasOnlyArguments =
+      site.command.redirections.isEmpty && site.consumer == nil && !site.isBackground
+      && !site.isSubstituted
     if hasOnlyArguments, site.command.command != nil, site.command.words.allSatisfy(\.isOrdinary) { return [] }
     let inCommand = all.compactMap { rule -> Problem? in
       guard case .command(let check) = rule.check, let error = check(site) else { return nil }
       return Problem(rule: rule.name, effect: rule.effect, error: error)
     }
-    return inCommand + problems(inWordsOf: site.command)
+    return inCommand + problems(inWordsAt: site)
   }
 
   /// The problem of the first word that has one.
-  static func problems(inWordsOf command: SimpleCommand) -> [Problem] {
-    // The system shell reads its line itself, and an alias is checked when it is used.
-    let skipsArguments = command.command?.runsSystemLine == true || command.command?.syntax == .definition
-    var words = skipsArguments ? Array(command.words[..<command.nameCount]) : command.words
-    if let file = command.redirections.input?.file { words.append(file) }
-    for index in words.indices where words[index].mayHaveVariables || words[index].mayBeShellSyntax {
+  static func problems(inWordsAt site: Site) -> [Problem] {
+    let command = site.command
+    let words = command.ownWords
+    let checksAll = site.isSubstituted || command.command?.syntax == .variable
+    for index in words.indices where checksAll || words[index].mayHaveVariables || words[index].mayBeShellSyntax {
       for rule in all {
-        guard case .word(let check) = rule.check, let error = check(index, words, command) else { continue }
+        guard case .word(let check) = rule.check, let error = check(index, words, site) else { continue }
         return [Problem(rule: rule.name, effect: rule.effect, error: error)]
       }
     }

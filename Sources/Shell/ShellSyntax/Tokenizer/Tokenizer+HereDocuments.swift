@@ -26,6 +26,7 @@ extension Tokenizer {
     hereDocuments.append((words.count, delimiter, stripsTabs))
     word.bytes = []
     word.variableParts = []
+    word.expansions = []
     word.template = word.origin == .bare ? .text : nil  // As in a shell, a quoted delimiter keeps every `$`.
     word.origin = .hereDocument
   }

@@ -61,7 +61,7 @@ extension Tokenizer {
     mode = .bare
   }
 
-  /// Reads quoted text up to and including its closing quote or the next backslash.
+  /// Reads quoted text up to and including its closing quote, or the next backslash or `$`.
   mutating func readQuoted(
     _ input: UnsafeBufferPointer<UInt8>, _ position: inout Int, _ lineStart: inout Int
   ) {
@@ -73,7 +73,7 @@ extension Tokenizer {
     while position < input.count {
       let byte = input[position]
       let beginsEscape = hasEscapes && byte == UInt8(ascii: "\\")
-      if byte == closingQuote || beginsEscape || byte == 0 { break }
+      if byte == closingQuote || beginsEscape || byte == 0 || (isDoubleQuoted && byte == UInt8(ascii: "$")) { break }
       position += 1
       if byte == UInt8(ascii: "\n") { startLine(position, &lineStart) }
     }
@@ -86,9 +86,12 @@ extension Tokenizer {
       current += lines
     }
     isAfterQuotedReturn = position == input.count && text.last == UInt8(ascii: "\r")
-    if isDoubleQuoted, text.contains(UInt8(ascii: "$")) { variables.recordDollar() }
     // Stop at the end of the input or at a NUL byte. The caller then waits for more input, or refuses the byte.
     guard position < input.count, input[position] != 0 else { return }
+    if input[position] == UInt8(ascii: "$") {
+      position += 1
+      return mode = .dollar(isQuoted: true)
+    }
     variables.end(at: current.count)
     if input[position] == closingQuote {
       endQuote()

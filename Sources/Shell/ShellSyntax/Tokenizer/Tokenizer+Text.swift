@@ -1,24 +1,30 @@
 import ShellLanguage
 
 extension Tokenizer {
+  /// - Parameter place: a word whose position and span tell where the text begins in the input.
+  init(at place: Word, rule: SystemLineRule = .firstWordOnly, continuation: LineContinuation? = nil) {
+    self.init(line: place.line, rule: rule, continuation: continuation)
+    consumedOfLine = place.column - 1
+    offset = place.span.lowerBound
+  }
+
   /// Splits a complete text into statements.
   static func statements(
     in text: String, rule: SystemLineRule = .firstWordOnly, continuation: LineContinuation? = nil
   ) throws(ShellError) -> [Statement] {
     var tokenizer = Tokenizer(rule: rule, continuation: continuation)
-    let found = try tokenizer.read(Array(text.utf8)[...])
-    return found + [try tokenizer.finish()].compactMap(\.self)
+    return try tokenizer.readToEnd(Array(text.utf8)[...])
+  }
+
+  mutating func readToEnd(_ bytes: ArraySlice<UInt8>) throws(ShellError) -> [Statement] {
+    try read(bytes) + [finish()].compactMap(\.self)
   }
 
   /// The statement that a text begins with; nil if it has none.
-  ///
-  /// - Parameter place: a word whose position and span tell where the text begins in the input.
   static func firstStatement(in text: ArraySlice<UInt8>, at place: Word = Word([]), rule: SystemLineRule)
     throws(ShellError) -> Statement?
   {
-    var tokenizer = Tokenizer(line: place.line, rule: rule)
-    tokenizer.consumedOfLine = place.column - 1
-    tokenizer.offset = place.span.lowerBound
+    var tokenizer = Tokenizer(at: place, rule: rule)
     var position = 0
     let first = try text.withUnsafeBufferPointer { buffer throws(ShellError) in
       try tokenizer.next(buffer, &position)

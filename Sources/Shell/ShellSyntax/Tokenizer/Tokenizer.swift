@@ -2,8 +2,8 @@ import ShellLanguage
 import SystemShell
 
 /// Splits bytes into statements of words, as a POSIX shell does: quotes, backslashes, `#` comments, `\` at the end of a
-/// line, `<<EOF` here-documents, and `$'…'` with escapes such as `\x00`. There are no globs or lists. Variables are
-/// only marked, because their values are known when the statement runs.
+/// line, `<<EOF` here-documents, and `$'…'` with escapes such as `\x00`. There are no globs or lists. Variables and
+/// expansions such as `$(…)` are only marked, because their values are known when the statement runs.
 /// Unlike in a shell, a JSON object or array is a word as it stands, with its quotes, spaces and line breaks.
 ///
 ///     put "a b" $'\x00' <<EOF     # what follows is the value
@@ -37,8 +37,10 @@ public struct Tokenizer {
     /// After a backslash and a carriage return, inside `"…"` or outside quotes. A line feed may follow.
     case escapedReturn(isQuoted: Bool)
     case ansiNumber(radix: UInt32, value: UInt32, digits: Int, limit: Int, isScalar: Bool)
-    /// After `$` outside quotes, which is special only before `'`.
-    case dollar
+    /// After `$`, and after `${` and a part of a name. The next byte tells whether an expansion begins.
+    case dollar(isQuoted: Bool), braces(isQuoted: Bool)
+    /// Inside ``openExpansion``.
+    case expansion
     /// After a carriage return outside quotes, which is a space only before a line feed.
     case carriageReturn(inWord: Bool)
     case hereDocument
@@ -67,6 +69,10 @@ public struct Tokenizer {
   /// True if the current word has quotes or backslashes that a shell drops, but that were probably meant to stay.
   var losesCharacters = false
   var variables = VariableParts()
+  var expansions: [Word.ExpansionPlace] = []
+  var openExpansion: (place: Word.ExpansionPlace, extent: ExpansionExtent)?
+  /// True if the whole input is one word, in which spaces and line breaks are text.
+  var readsOneWord = false
   var possibleJSON: [UInt8] = []
   /// True while `possibleJSON`, which wasn't JSON after all, is tokenized again as ordinary words.
   var isRereading = false
@@ -139,7 +145,8 @@ public struct Tokenizer {
   var opening: Opening? {
     switch mode {
     case .single, .ansi, .ansiEscape, .ansiNumber: return .quote("'")
-    case .double, .doubleEscape, .escapedReturn(isQuoted: true): return .quote("\"")
+    case .double, .doubleEscape, .escapedReturn(isQuoted: true), .dollar(isQuoted: true), .braces(isQuoted: true):
+      return .quote("\"")
     case .hereDocument: return .hereDocument(String(decoding: hereDocuments[0].delimiter, as: UTF8.self))
     default: return isAfterLineContinuation ? .continuation : nil
     }
@@ -149,8 +156,10 @@ public struct Tokenizer {
   var place: Draft.Place {
     switch mode {
     case .gap: .gap
-    case .bare, .json, .escape, .dollar, .carriageReturn, .escapedReturn(isQuoted: false): .word
-    case .single, .double, .ansi, .doubleEscape, .ansiEscape, .ansiNumber, .escapedReturn(isQuoted: true): .quoted
+    case .bare, .json, .escape, .carriageReturn: .word
+    case .single, .double, .ansi, .doubleEscape, .ansiEscape, .ansiNumber: .quoted
+    case .escapedReturn(let isQuoted), .dollar(let isQuoted), .braces(let isQuoted): isQuoted ? .quoted : .word
+    case .expansion: openExpansion?.place.isQuoted == true ? .quoted : .word
     case .comment: .comment
     case .hereDocument: .hereDocument
     case .systemLine: .systemLine
@@ -282,6 +291,11 @@ public struct Tokenizer {
           }
           continue
         }
+        if readsOneWord, RequestLine.isBlank(byte) {
+          current.append(byte)
+          position += 1
+          continue
+        }
         if byte == UInt8(ascii: "\n") {
           // The newline isn't consumed yet: after an error, it ends the rest of the line that is skipped.
           try endWord(at: base + start)
@@ -297,7 +311,7 @@ public struct Tokenizer {
         case UInt8(ascii: "'"): openQuote(.single, column)
         case UInt8(ascii: "\""): openQuote(.double, column)
         case UInt8(ascii: "\\"): openQuote(.escape, column)
-        default: mode = .dollar  // `$` is the only other byte that ends a run.
+        default: mode = .dollar(isQuoted: false)  // `$` is the only other byte that ends a run.
         }
       case .single, .double, .ansi:
         readQuoted(input, &position, &lineStart)
@@ -345,15 +359,10 @@ public struct Tokenizer {
         position += 1
       case .ansiNumber:
         try readNumber(byte, &position, column)
-      case .dollar:
-        if byte == UInt8(ascii: "'") {
-          position += 1
-          openQuote(.ansi, column - 1)
-        } else {
-          current.append(UInt8(ascii: "$"))
-          variables.recordDollar()
-          mode = .bare
-        }
+      case .dollar, .braces:
+        readAfterDollar(byte, &position, column)
+      case .expansion:
+        readExpansion(input, &position, &lineStart)
       case .carriageReturn(let inWord):
         if byte != UInt8(ascii: "\n") {
           if !inWord {
@@ -412,7 +421,9 @@ public struct Tokenizer {
         at: words.first ?? Word([], line: wordStart.line, column: wordStart.column))
     }
     switch mode {
-    case .single, .ansi, .ansiEscape, .ansiNumber, .double, .doubleEscape, .escapedReturn(isQuoted: true):
+    case .expansion: throw unclosedExpansion
+    case .single, .ansi, .ansiEscape, .ansiNumber, .double, .doubleEscape, .escapedReturn(isQuoted: true),
+      .dollar(isQuoted: true), .braces(isQuoted: true):
       let quote = if case .quote(let quote)? = opening { quote } else { Character("'") }
       throw .badArguments(
         "the quote \(quote) is never closed", at: Word([], line: quoteStart.line, column: quoteStart.column))
@@ -425,6 +436,9 @@ public struct Tokenizer {
       if hereDocuments.isEmpty { return takeStatement() }
     case .systemLine: return takeSystemLine(endingAt: offset)
     case .bare: try endWord(at: offset)
+    case .braces:
+      variables.recordDollar()
+      try endWord(at: offset)
     case .dollar:
       current.append(UInt8(ascii: "$"))
       try endWord(at: offset)
@@ -460,7 +474,7 @@ public struct Tokenizer {
       return copy.unfinished
     }
     switch mode {
-    case .comment, .hereDocument, .systemLine, .skip: return nil
+    case .comment, .hereDocument, .systemLine, .skip, .expansion: return nil
     case .gap:
       var typed = Word([], line: line, column: consumedOfLine + 1)
       typed.span = offset..<offset
@@ -472,9 +486,11 @@ public struct Tokenizer {
         bytes.append(UInt8(ascii: "$"))
         variables.recordDollar()
       }
+      if case .braces = mode { variables.recordDollar() }
       variables.end(at: bytes.count)
       var typed = word(bytes, countBeforeQuote == nil ? .bare : .quoted)
       typed.variableParts = variables.found
+      typed.expansions = expansions
       if case .quote(let quote)? = opening { return (words, typed, quote) }
       return (words, typed, nil)
     }
@@ -533,6 +549,7 @@ public struct Tokenizer {
     // A template covers its whole word, so it would ignore further quotes after the JSON.
     if let template = template.take(), template.count == countAtQuoteEnd { word.template = template.kind }
     if countBeforeQuote != nil {
+      if !expansions.isEmpty { word.expansions = exchange(&expansions, with: []) }
       // The carriage return of a Windows line end has already been read.
       if case .carriageReturn = mode, verbatim.last == UInt8(ascii: "\r") { verbatim.removeLast() }
       word.quotedSource = verbatim
@@ -663,6 +680,7 @@ public struct Tokenizer {
     current = []
     variables = VariableParts()
     losesCharacters = false
+    if !expansions.isEmpty { expansions = [] }
     possibleJSON = []
     template = nil
     hereDocuments = []

@@ -62,12 +62,6 @@ struct ScriptPreflightTests {
     #expect(output.status == 0, "\(output)")
   }
 
-  @Test(arguments: ["L=$(lease grant 60)", "let L = $(lease grant 60)"])
-  func commandSubstitutionIsNoLiteral(line: String) async throws {
-    let errors = try await folder.bash("etch --nodes 1 -c '\(line)'").errorText
-    #expect(errors.contains("`let NAME = COMMAND`") && !errors.contains("echo"), "\(errors)")
-  }
-
   @Test("An empty variable is found before the first line, and a dry run may write in read-only mode")
   func settings() async throws {
     let refused = try await run("del --prefix /t/$name", as: "etch --nodes 1 -v name= -f job")
@@ -105,7 +99,7 @@ struct ScriptPreflightTests {
     #expect(output.status == 0 && output.text == "OK\npiped\n", "\(output)")
   }
 
-  @Test(arguments: ["FILE=a.db", "FILE=$(date)", "export FILE=a.db", "let FILE=a.db", "for FILE in a b; do"])
+  @Test(arguments: ["FILE=a b", "FILE=`date`", "export FILE=a.db", "let FILE=a.db", "for FILE in a b; do"])
   func oneMistakeGivesOneError(assignment: String) async throws {
     let errors = try await run("\(assignment)\nsnapshot save $FILE\necho $FILE", as: "etch --check -f job").errorText
     #expect(errors.matches(of: /(?m)^job:\d+/).map(\.0) == ["job:2"], "\(errors)")

@@ -70,7 +70,7 @@ struct ScriptMistakeTests {
 
   private static let shellSyntax = [
     Mistake("put /k $(date)", "single quotes", repair: "put /k '$(date)'", "/k=$(date)"),
-    Mistake("put /k `date`", "let NAME = !PROGRAM", repair: "let d = !echo now\nput /k $d", "/k=now"),
+    Mistake("put /k `date`", "$(COMMAND)", repair: "d=$(printf now)\nput /k $d", "/k=now"),
     Mistake("put /k \"`date`\"", "single quotes", repair: "put /k '`date`'", "/k=`date`"),
     Mistake("let d = echo `date +%F`", "single quotes", repair: "let d = echo '`date +%F`'"),
     Mistake("put /k ${PORT:-80}", "single quotes", repair: "put /k '${PORT:-80}'", "/k=${PORT:-80}"),
@@ -83,7 +83,7 @@ struct ScriptMistakeTests {
     Mistake("get /n |wc", "add a space", repair: "get /n | wc -c"),
     Mistake("get /n;", "remove the semicolon", repair: "get /n"),
     Mistake("let h = echo $env | wc -c", "`!echo …`", repair: "let h = !echo \"$env\" | tr o e\nput /k $h", "/k=pred"),
-    Mistake("export FOO=bar", "let NAME = echo VALUE", repair: "let FOO = echo bar"),
+    Mistake("export FOO=bar", "NAME=VALUE", repair: "FOO=bar"),
     Mistake("echo x | put /k", "put KEY VALUE", repair: "put /k x", "/k=x"),
     Mistake("echo a > b", "quote it", repair: "echo a '>' b"),
     Mistake("put /k >", "quote it", repair: "put /k '>'", "/k=>"),
@@ -144,7 +144,7 @@ struct ScriptMistakeTests {
       ("<< E\n$env \\$env\nE", "prod $env\n"), ("<< 'E'\n$env\nE", "$env\n"), ("<<- E\n\ta\n\tE", "a\n"),
       ("<<E\n{\"a\": \"$who\"}\n{\"b\": 1}\nE", "{\"a\": \"a\\\"b\"}\n{\"b\": 1}\n"),
       ("<<E\n  E\n${PORT:8080}\nE", "  E\n${PORT:8080}\n"), ("http://h/?a=1&b=2", "http://h/?a=1&b=2"),
-      (">=1.2", ">=1.2"), ("Host(`a`)", "Host(`a`)"), (#"["$(namespace)"]"#, #"["$(namespace)"]"#), ("5$", "5$"),
+      (">=1.2", ">=1.2"), ("Host(`a`)", "Host(`a`)"), (#"["\$(namespace)"]"#, #"["$(namespace)"]"#), ("5$", "5$"),
       ("'a\r\nb'\r", "a\nb"), ("\"a\r\nb\"\r", "a\nb"), ("{\r\n\"a\": 1\r\n}\r", "{\n\"a\": 1\n}"),
       ("$'a\\r\\n'\r", "a\r\n"),
     ], [Session.Mode.script, .prompt])

@@ -1,4 +1,3 @@
-import ShellCore
 import ShellFlags
 import ShellLanguage
 

@@ -1,4 +1,3 @@
-import ShellCore
 import ShellLanguage
 import ShellSyntax
 import SystemShell
@@ -22,12 +21,13 @@ extension Runbook {
   package func read(_ statement: Statement) -> (line: Line, kind: LineKind) {
     let kind = LineKind(statement, session.table, session.settings, exported: session.script.exported)
     if let pasted = kind.pasted { return (session.line(pasted.statement).pasted(asEtcdctl: pasted.isForEtcdctl), kind) }
-    return (session.line(statement), kind)
+    return (session.line(kind.unwrapped ?? statement), kind)
   }
 
   /// True for a line without a command that follows a line which needs a password, or that is a lone word in a file.
   package func mayBePassword(_ line: Line, of kind: LineKind) -> Bool {
-    guard case .own = kind, case .failure = line.command, let first = line.statement.words.first,
+    guard case .own = kind, case .failure = line.command, line.assignedName == nil,
+      let first = line.statement.words.first,
       !session.parser.beginsCommand(first.text)
     else { return false }
     guard line.statement.words.count == 1 else {
@@ -52,8 +52,9 @@ extension Runbook {
     mayPrecedePassword = line.mayPrecedePassword
     try await check(line, of: kind)
     switch kind {
-    case .own, .compound:
-      if case .own = kind, let error = errorWithSystemMeaning(of: line) ?? mistake(inShellLine: line) { throw error }
+    case .own, .prefixed, .compound:
+      if case .own = kind, let error = errorWithSystemMeaning(of: line) { throw error }
+      if LineKind.substitutesClient(line.statement, session.table) { try recordClientLine() }
       if let refusal = refusal(ofBashCommandIn: line) {
         if isShellScript { throw refusal }
         pendingRefusal = pendingRefusal ?? refusal
@@ -61,9 +62,7 @@ extension Runbook {
         pendingNote = bashDifferenceWarning(for: line)
       }
     case .client(let pasted):
-      hasClientLines = true
-      // A pipe can't be read ahead, so only this line shows that the earlier one was meant for Bash.
-      if let refusal = pendingRefusal.take() { throw refusal }
+      try recordClientLine()
       if pasted.isForEtcdctl, let consumer = line.call.consumer, consumer.kind == .put {
         throw ShellError.badArguments(
           "`| put` cannot follow `etcdctl`, which prints more than the value",
@@ -85,6 +84,12 @@ extension Runbook {
       hasShownNote = true
     }
     return true
+  }
+
+  private mutating func recordClientLine() throws(ShellError) {
+    hasClientLines = true
+    // A pipe can't be read ahead, so only this line shows that an earlier one was meant for Bash.
+    if let refusal = pendingRefusal.take() { throw refusal }
   }
 
   private var isShellScript: Bool { hasClientLines || script?.looksLikeShellScript == true }
@@ -117,7 +122,7 @@ extension Runbook {
   }
 
   /// Sets ``mayBeInBlock`` if a refused line, such as `if …; then` or `… || exit`, makes later lines conditional.
-  mutating func recordBlock(openedBy line: Line) {
+  package mutating func recordBlock(openedBy line: Line) {
     guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return }
     let opensBlock =
       ["then", "do", "in"].contains(last.text) || [.and, .or].contains(Separator(last)?.kind)
@@ -144,16 +149,6 @@ extension Runbook {
     let ownWay = error.remedy.map { "; otherwise, \($0)" } ?? ""
     error.remedy = "to run the system's `\(name)`, put ! before it\(ownWay)"
     return error
-  }
-
-  /// The error for `X=$(date)` or `touch $(date)` in a shell script, which has the status of an unknown command.
-  private func mistake(inShellLine line: Line) -> ShellError? {
-    guard isShellScript, var mistake = line.mistake, case .failure(let error) = line.command,
-      line.call.first.command == nil, let first = line.statement.words.first,
-      first.assignment != nil || session.variables.findsProgram(first.text)
-    else { return nil }
-    mistake.status = error.status
-    return mistake
   }
 
   /// The warning for a valid etch line that would do something else in Bash; nil for any other line.

@@ -1,5 +1,4 @@
 import Platform
-import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellSyntax
@@ -59,6 +58,20 @@ struct BashAgreement {
     }
     if let tail = PastedTail(of: statement), let syntax = tail.unsupportedSyntax {
       throw Difference(syntax: "\(syntax) after a pipe or redirection", word: tail.sign)
+    }
+  }
+
+  /// Throws if Bash would split the value of an expansion, drop it, or take it for a flag or a pattern.
+  static func check(_ expanded: [Word.Insertion], in word: Word) throws(ShellError) {
+    for (insertion, place) in zip(expanded, word.expansions) where !place.isQuoted {
+      let value = insertion.value.bytes
+      let isFlag = place.range.lowerBound == 0 && value.first == UInt8(ascii: "-")
+      let isDropped = value.isEmpty && place.range == word.bytes.indices
+      guard isFlag || isDropped || value.contains(where: { isBlank($0) || Word.isWildcard($0) }) else { continue }
+      throw .badArguments(
+        "etch cannot run this line as Bash would",
+        cause: "an unquoted expansion is empty, begins with -, or has spaces or wildcards",
+        remedy: "put it in double quotes, and write each flag literally", at: word)
     }
   }
 
@@ -157,7 +170,7 @@ struct BashAgreement {
   }
 
   private func unquotedValues(in text: BashText) -> [UInt8] {
-    text.variables.filter { !$0.isQuoted }.flatMap { variables.values[$0.name] ?? [] }
+    text.variables.filter { !$0.isQuoted }.flatMap { variables.value(of: $0.name)?.bytes ?? [] }
   }
 
   private static func isBlank(_ byte: UInt8) -> Bool { " \t\n".utf8.contains(byte) }
@@ -182,7 +195,7 @@ struct BashAgreement {
     if parsed != nil, text.variables.contains(where: { variables.values[$0.name] == nil }) {
       throw Difference(
         syntax: "a variable that is not set", word: word,
-        remedy: "set the variable with `-v NAME=VALUE` or `let`; \(word.adviceToKeepDollars)")
+        remedy: "set the variable with `NAME=VALUE` or `-v NAME=VALUE`; \(word.adviceToKeepDollars)")
     }
     let value = try expanded(word)
     guard parsed?.command.syntax == .requests else { return }
@@ -203,9 +216,9 @@ struct BashAgreement {
     var plain = word
     plain.enableTemplateVariables()
     var escaped = plain
-    let references = plain.references
-    try? variables.replace(in: &plain, references, keepingJSON: false)
-    try? variables.replace(in: &escaped, references, keepingJSON: word.template != nil)
+    let json: JSONQuoting? = word.template != nil && plain.isJSONWithVariables ? .plain : nil
+    try? variables.replace(in: &plain, readingEnvironment: word.template == nil)
+    try? variables.replace(in: &escaped, readingEnvironment: word.template == nil, asJSON: json)
     if escaped.bytes != plain.bytes { throw Difference(syntax: "a variable that needs escapes in JSON", word: word) }
     return plain
   }
@@ -227,9 +240,6 @@ extension Word {
     default: return false
     }
   }
-
-  /// True for JSON typed without outer quotes, the only word whose quoted source equals its bytes.
-  fileprivate var isUnquotedJSON: Bool { quotedSource == bytes && !endsBare }
 
   /// The metacharacters that are allowed in this word of a line such as `txn if mod(/a) > 1 then put /a 1; del /b`.
   fileprivate var comparisonSigns: String {

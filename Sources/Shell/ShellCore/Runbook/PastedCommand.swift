@@ -1,4 +1,3 @@
-import ShellCore
 import ShellFlags
 import ShellLanguage
 import ShellSyntax
@@ -10,7 +9,7 @@ package struct PastedCommand: Sendable {
   /// The command without the program name and the connection flags.
   package private(set) var statement: Statement
   /// The environment variables from earlier `export` lines, and from assignments before the program name.
-  private(set) var environment: [String: Word]
+  var environment: [String: Word]
   private(set) var connectionFlags: [(flag: Flag, value: Word)] = []
   /// A flag such as --data-dir or -f, which only a new etch process can apply.
   private(set) var launchFlag: Flag?
@@ -21,6 +20,7 @@ package struct PastedCommand: Sendable {
   private(set) var removedWords: [Word] = []
 
   private static let outputFlags = Flag.list(GlobalFlags.format, GlobalFlags.hex).map { ($0.variable, $0) }
+  static let outputVariables = outputFlags.map(\.0)
 
   /// Nil if the statement doesn't run one of etcd's programs or etch.
   package init?(_ typed: Statement, _ table: CommandTable, _ settings: Settings, exported: [String: Word] = [:]) {

@@ -1,6 +1,5 @@
 import Connections
 import EtcdAPI
-import ShellCore
 import ShellFlags
 import ShellLanguage
 

@@ -1,4 +1,3 @@
-import ShellCore
 import ShellLanguage
 import ShellSyntax
 import SystemShell
@@ -10,8 +9,10 @@ package indirect enum LineKind: Sendable {
   case own
   /// `etcdctl put /a 1`
   case client(PastedCommand)
-  /// `export ETCDCTL_API=3`, with the words after `export`.
+  /// `export ETCDCTL_API=3` or `ETCDCTL_API=3`, with the words after any `export`.
   case export([Word])
+  /// `ETCDCTL_API=3 put /a 1`, with the variables and the line in etch's own syntax.
+  case prefixed([Word], Statement)
   /// `echo 1 | etcdctl put /a`, in which the client is only a part of the system shell's command.
   case compound
 
@@ -22,6 +23,15 @@ package indirect enum LineKind: Sendable {
     guard let name = words.first?.text, settings.aliases[name] == nil else { return }
     if name == "export", words.contains(where: \.isClientVariable) {
       self = .export(Array(words.dropFirst()))
+      return
+    }
+    if words.allSatisfy(\.isAssignment), words.contains(where: \.isClientVariable) {
+      self = .export(Array(words))
+      return
+    }
+    let variables = Array(statement.words.prefix { $0.isClientVariable && $0.isAssignment })
+    if !variables.isEmpty, table.beginsCommand(statement.words[variables.count].text) {
+      self = .prefixed(variables, statement.replacingCommand(with: Array(statement.commandWords[variables.count...])))
       return
     }
     guard words.contains(where: { ProgramName.isAtEnd(of: $0.bytes[...]) }) else { return }
@@ -39,7 +49,19 @@ package indirect enum LineKind: Sendable {
 
   package var pasted: PastedCommand? { if case .client(let pasted) = self { pasted } else { nil } }
 
+  /// The command without a program's name and settings; nil if the statement has none of these.
+  package var unwrapped: Statement? {
+    if case .prefixed(_, let statement) = self { statement } else { pasted?.statement }
+  }
+
   package var isForEtcdctl: Bool { pasted?.isForEtcdctl == true }
+
+  /// True if a `$(…)` in the statement runs etcdctl or etch.
+  package static func substitutesClient(_ statement: Statement, _ table: CommandTable) -> Bool {
+    statement.commandWords.contains { word in
+      word.expansions.contains { callsClient(Array(word.bytes[$0.range]), table) }
+    }
+  }
 
   /// True if one of the commands in a system shell's line runs etch, etcdctl or etcdutl.
   package static func callsClient(_ text: [UInt8], _ table: CommandTable) -> Bool {

@@ -1,6 +1,6 @@
-import ShellCore
 import ShellInput
 import ShellLanguage
+import ShellSyntax
 
 /// Checks lines that were pasted from a shell script, such as `etcdctl put /a 1`, and reports differences from Bash.
 package struct Runbook: Sendable {
@@ -19,7 +19,7 @@ package struct Runbook: Sendable {
   /// True after a refused line such as `if …; then`. With `--keep-going`, its body must not run unconditionally.
   var mayBeInBlock = false
   /// True after a line such as `user add NAME`, which people follow with the password.
-  var mayPrecedePassword = false
+  package var mayPrecedePassword = false
 
   /// The commands that act on the members named by --endpoints, unless they have --cluster.
   private static let memberCommands = [
@@ -41,11 +41,37 @@ package struct Runbook: Sendable {
       case .own: break
       case .client(let pasted): try await check(pasted, as: line)
       case .export(let words): try await export(words)
+      case .prefixed(let words, _): try await check(prefix: words)
       case .compound:
         throw BashAgreement.Difference(syntax: "etcdctl or etch after another command", word: line.statement.words[0])
       }
     } catch let difference as BashAgreement.Difference {
       throw line.masked(refusal(of: line, kind, for: difference), in: session)
+    }
+  }
+
+  /// Checks the line in a `$(…)`, to which the variables from `export` apply too.
+  package func check(_ substitution: PendingWords.Substitution) async throws {
+    guard var pasted = substitution.kind.pasted else { return }
+    try refuseOutputVariables(in: session.script.exported)
+    pasted.environment.merge(session.script.exported) { own, _ in own }
+    try await check(substitution.line, of: .client(pasted))
+  }
+
+  /// Checks the variables before one of etch's own commands.
+  private func check(prefix words: [Word]) async throws {
+    for word in words { try BashAgreement.checkIsOneWord(word) }
+    let environment = Dictionary(words.compactMap(\.assignment)) { $1 }
+    try refuseOutputVariables(in: environment)
+    guard let connected else { return }
+    try await PastedConnection(environment: environment, flags: [], in: connected, exported: [:], expand: expanded)?
+      .verify(needsSameEndpoints: false)
+  }
+
+  private func refuseOutputVariables(in environment: [String: Word]) throws(ShellError) {
+    for name in PastedCommand.outputVariables {
+      guard let word = environment[name] else { continue }
+      throw .badArguments("\(name) would not apply to this command", remedy: "give it the flag instead", at: word)
     }
   }
 
@@ -80,7 +106,12 @@ package struct Runbook: Sendable {
   /// Records exported variables. They don't change the connection, but later pasted lines are checked against them.
   private func export(_ words: [Word]) async throws {
     // Record the variables before the checks, because `--keep-going` continues after a refused line.
-    for (name, value) in words.compactMap(\.assignment) { session.script.exported[name] = expanded(value) ?? value }
+    for word in words {
+      guard let (name, typed) = word.assignment else { continue }
+      let value = typed.expansions.isEmpty ? expanded(typed) : value(assignedBy: word)
+      session.script.exported[name] = value ?? typed
+      session.changeVariables { $0.export(value?.bytes, as: name) }
+    }
     for word in words {
       try BashAgreement.checkIsOneWord(word)
       if word.assignment == nil, !Word.isVariableName(word.bytes) {
@@ -158,15 +189,24 @@ package struct Runbook: Sendable {
       """
   }
 
+  /// Nil if the value needs a `$(…)`, which etch doesn't run for a setting that it only compares or ignores.
+  private func value(assignedBy word: Word) -> Word? {
+    guard let parsed = try? session.line(Statement(words: [word])).validCommand(), parsed.pending == nil else {
+      return nil
+    }
+    return parsed.words.last
+  }
+
   /// Expands the word's variables. Returns nil if one is set neither in the session nor in etch's environment.
   private func expanded(_ word: Word) -> Word? {
-    func value(of name: String) -> [UInt8]? {
-      session.script.exported[name]?.bytes ?? session.variables.values[name]
-        ?? environmentVariable(name).map { Array($0.utf8) }
+    var insertions: [Word.Insertion] = []
+    for (name, place) in word.references {
+      let exported = session.script.exported[name].map { InsertedValue($0.bytes) }
+      guard let value = exported ?? session.variables.value(of: name) else { return nil }
+      insertions.append(.init(value, of: name, at: place))
     }
-    guard word.references.allSatisfy({ value(of: $0.name) != nil }) else { return nil }
     var word = word
-    try? word.replace(word.references) { value(of: $0) ?? [] }
+    try? word.insert(insertions)
     return word
   }
 }

@@ -1,0 +1,23 @@
+/// The value of a variable or an expansion, with the facts that the guards need wherever it is used.
+package struct InsertedValue: Sendable {
+  /// Stands for a value that is not known yet. It is valid as a key, a number, a duration and an ID.
+  package static let placeholder = InsertedValue(Array("1".utf8))
+
+  package var bytes: [UInt8]
+  /// Set if the value is secret, or was read from keys.
+  package var trace: TracedValue?
+  /// Set if the value is an item of a loop, or begins with a listed name.
+  package var item: ItemKind?
+  /// The offsets at which an empty variable has left out a part, as in `/tenants/$name` with no name.
+  package var gaps: [Int] = []
+  /// True if the value, or a segment of it, is the `null` that jq prints for a missing field.
+  package var hasNull = false
+  /// The revision that a command has read or written to get the value.
+  package var revision: Int64?
+
+  package init(_ bytes: [UInt8], trace: TracedValue? = nil, item: ItemKind? = nil) {
+    self.bytes = bytes
+    self.trace = trace
+    self.item = item
+  }
+}
