@@ -32,11 +32,12 @@ struct ScriptBatch {
     let viewpoint = position.viewpoint
     guard !settings.showsTiming, line.mistake == nil,
       case .success(let parsed) = line.command, parsed.redirection == nil, parsed.pending == nil,
+      parsed.context.streams.isEmpty,
       let plainWrite = parsed.command.plainWrite,
       parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }
     // A key with an empty variable, a null or a wildcard needs checks that only an unbatched run makes.
-    if parsed.words[0].hasEmptyVariableAsSegment || parsed.words.contains(where: \.hasNull) { return nil }
+    if parsed.words[0].hasEmptyVariableAsSegment || parsed.words.contains(where: { $0.flaw != nil }) { return nil }
     if settings.expandsPatterns, parsed.words[0].hasActiveWildcard { return nil }
     let invocation = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: output ?? session.console,

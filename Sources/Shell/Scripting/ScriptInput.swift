@@ -1,6 +1,7 @@
 import ShellCore
 import ShellInput
 import ShellLanguage
+import ShellSyntax
 
 /// The input of a script's commands: its own next lines, and the data that is piped to the program.
 struct ScriptInput: LineInput {
@@ -47,5 +48,7 @@ struct ScriptInput: LineInput {
       remedy: "add `< FILE` to read the input from a file", status: ExitStatus.invalidInput)
   }
 
-  private func beginsCommand(_ word: String) -> Bool { word.hasPrefix("!") || isCommand(word) }
+  private func beginsCommand(_ word: String) -> Bool {
+    word.hasPrefix("!") || isCommand(word) || Keyword(rawValue: word) != nil
+  }
 }

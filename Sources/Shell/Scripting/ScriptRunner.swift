@@ -43,14 +43,17 @@ package struct ScriptRunner {
     isBatched = session.settings.writes == .batched && RunningLoop.current?.hasExclusions != true
   }
 
-  private struct Outcome {
+  enum StepResult { case done, no(ShellError), failed }
+
+  struct Outcome {
     /// The status of the first failure.
     var status = ExitStatus.success
     var isOver = false
     /// True after a refused line that ends with `&&`, `||` or `|`.
     var skipsNextLine = false
     var isInEtcdctlLine = false
-    var hasLineFailed = false
+    /// True while a list or block runs, which gets a single frame.
+    var isInBlock = false
   }
 
   /// - Returns: the status of the first failure, or success.
@@ -84,47 +87,117 @@ package struct ScriptRunner {
         guard !outcome.isOver, begin(statement, &outcome) else { continue }
         echo(line)
         try await run(line, pasted: nil, &outcome)
+      } else if interrupts == nil, let blocks = BlockReader(for: statement, session.parser) {
+        await send(&batch, &outcome)
+        if !outcome.isOver { try await runBlock(beginningWith: statement, blocks, &runbook, &outcome) }
       } else {
-        try await classifyAndRun(statement, &runbook, &batch, &outcome)
+        // The prompt's interpreter splits `a && b` into commands, and classifies each of them itself.
+        let (line, kind) = interpreter == nil ? runbook.read(statement) : (session.line(statement), .own)
+        if isBatched, case .own = kind, await add(line, to: &batch, &outcome) { continue }
+        if !batch.isEmpty { await send(&batch, &outcome) }
+        if !outcome.isOver { try await admitAndRun(statement, as: line, of: kind, &runbook, &outcome) }
       }
     }
     return outcome.status
   }
 
-  private func classifyAndRun(
-    _ statement: Statement, _ runbook: inout Runbook, _ batch: inout ScriptBatch, _ outcome: inout Outcome
+  private func runBlock(
+    beginningWith first: Statement, _ blocks: BlockReader, _ runbook: inout Runbook, _ outcome: inout Outcome
   ) async throws(ExitRequest) {
-    // The prompt's interpreter splits `a && b` into commands, and classifies each of them itself.
-    let (line, kind) = interpreter == nil ? runbook.read(statement) : (session.line(statement), .own)
-    if isBatched, case .own = kind, await add(line, to: &batch, &outcome) { return }
-    if !batch.isEmpty { await send(&batch, &outcome) }
-    guard !outcome.isOver, begin(statement, &outcome) else { return }
-    // A password may look like an assignment.
-    let mayBePassword =
-      echoes
-      && (runbook.mayBePassword(line, of: kind) || (runbook.mayPrecedePassword && statement.words[0].isAssignment))
-    if echoes, interpreter != nil || !mayBePassword {
-      echo(kind.unwrapped == nil ? line : session.line(statement))
+    let block: Block?
+    do {
+      block = try await reader.block(beginningWith: first, blocks)
+    } catch {
+      end(first, with: session.script.haltReason ?? error, &outcome)
+      return outcome.isOver = true
+    }
+    guard let block else {
+      let (line, kind) = runbook.read(first)
+      try await admitAndRun(first, as: line, of: kind, &runbook, &outcome)
+      return
+    }
+    // Even from a pipe, a block with a mistake doesn't run in part.
+    if let (error, statement) = await ScriptCheck(before: session).mistake(in: block, runbook, readBy: reader) {
+      end(statement, with: error, &outcome)
+      let lines = block.steps.map { runbook.read($0.statement).line }
+      lines.forEach(session.recordFailure)
+      if block.steps.contains(where: \.wantsAnswer)
+        || lines.contains(where: { $0.decidesNextLines || $0.isRefusedGuard })
+      {
+        outcome.isOver = true
+      }
+      return
+    }
+    var run = BlockRun(runner: self, runbook: runbook, outcome: outcome)
+    run.outcome.isInBlock = true
+    run.outcome.status = ExitStatus.success
+    defer {
+      let status = run.outcome.status
+      runbook = run.runbook
+      outcome.isOver = run.outcome.isOver
+      if outcome.status == ExitStatus.success { outcome.status = status }
+      showFrame(of: first, status == ExitStatus.success ? nil : session.script.lastFailure, outcome)
+    }
+    do {
+      try await run.run(whole: block)
+    } catch var request {
+      if !request.isGiven, outcome.status != ExitStatus.success { request.status = outcome.status }
+      throw request
+    }
+  }
+
+  /// Runs a command of a list or block.
+  func run(_ step: Block.Step, _ runbook: inout Runbook, _ outcome: inout Outcome) async throws(ExitRequest)
+    -> StepResult
+  {
+    let (line, kind) = runbook.read(step.statement)
+    return try await admitAndRun(
+      step.statement, as: step.wantsAnswer ? line.asked : line, of: kind, step: step, &runbook, &outcome)
+  }
+
+  @discardableResult
+  private func admitAndRun(
+    _ statement: Statement, as line: Line, of kind: LineKind, step: Block.Step? = nil, _ runbook: inout Runbook,
+    _ outcome: inout Outcome
+  ) async throws(ExitRequest) -> StepResult {
+    guard begin(statement, &outcome) else { return .failed }
+    if echoes {
+      // A password may look like an assignment.
+      let mayBePassword =
+        runbook.mayBePassword(line, of: kind) || (runbook.mayPrecedePassword && statement.words[0].isAssignment)
+      if interpreter != nil || !mayBePassword { echo(kind.unwrapped == nil ? line : session.line(statement)) }
     }
     outcome.isInEtcdctlLine = kind.isForEtcdctl
-    defer { outcome.isInEtcdctlLine = false }
+    defer {
+      outcome.isInEtcdctlLine = false
+      if interrupts == nil, line.isRefusedGuard { outcome.isOver = true }
+    }
     let isContinued = interpreter == nil && line.endsInOperator
     let lastInputLine = reader.lineNumber
     do {
-      if interpreter == nil, try await !runbook.admit(line, of: kind) { return end(statement, with: nil, &outcome) }
+      if interpreter == nil, try await !runbook.admit(line, of: kind) {
+        end(statement, with: nil, &outcome)
+        return .done
+      }
+      try step?.check(line)
+      if step?.statement.position == .condition, case .success(let parsed) = line.command {
+        try await session.refuseLocalFile(in: parsed)
+      }
     } catch {
       outcome.skipsNextLine = isContinued
       if !isStartupFile { session.recordFailure(of: line) }
       end(statement, with: line.masked(explained(error), in: session), &outcome)
-      if !outcome.isOver { await session.skipPassword(after: line, lastInputLine: lastInputLine) }
-      return
+      if !outcome.isOver, step == nil { await session.skipPassword(after: line, lastInputLine: lastInputLine) }
+      return .failed
     }
     if case .failure = line.command { outcome.skipsNextLine = isContinued }
-    outcome.hasLineFailed = false
-    try await run(line, pasted: kind.pasted, &outcome)
-    if !outcome.isOver, outcome.hasLineFailed || session.settings.writes.isDryRun {
+    let result = try await run(line, pasted: kind.pasted, as: step, &outcome)
+    var mayLeavePassword = session.settings.writes.isDryRun
+    if case .failed = result { mayLeavePassword = true }
+    if !outcome.isOver, step == nil, mayLeavePassword {
       await session.skipPassword(after: line, lastInputLine: lastInputLine)
     }
+    return result
   }
 
   /// Skips a statement that continues a refused line, as after a trailing `&&`.
@@ -132,12 +205,9 @@ package struct ScriptRunner {
     let line = runbook.read(statement).line
     outcome.skipsNextLine = line.endsInOperator
     guard begin(statement, &outcome) else { return }
-    runbook.recordBlock(openedBy: line)
     if !isStartupFile { session.recordFailure(of: line) }
     var error = ShellError.badArguments("this line was skipped because it continues a refused line")
-    // Stop the script if the skipped command is `exit`, or if the next lines may be its input.
-    let layers = (try? line.command.get().layers) ?? []
-    let endsScript = layers.contains { $0.mayReadNextLines || $0.command.name == "exit" }
+    let endsScript = line.decidesNextLines || line.isRefusedGuard
     if endsScript { error.cause = Self.restWasNotRun }
     end(statement, with: error, &outcome)
     if endsScript { outcome.isOver = true }
@@ -204,7 +274,7 @@ package struct ScriptRunner {
   private static let restWasNotRun = "this line and the following lines were not run"
 
   /// Records the script's position, and reports failed jobs. Returns false if such a failure stops the script.
-  private func begin(_ statement: Statement, _ outcome: inout Outcome) -> Bool {
+  func begin(_ statement: Statement, _ outcome: inout Outcome) -> Bool {
     session.script.reach(line: statement.line, of: reader.name)
     do {
       try session.jobs.check()
@@ -223,7 +293,10 @@ package struct ScriptRunner {
     session.console.writeErrorLine("+ " + session.maskedText(of: line.call, isBackground: line.statement.isBackground))
   }
 
-  private func run(_ line: Line, pasted: PastedCommand?, _ outcome: inout Outcome) async throws(ExitRequest) {
+  @discardableResult
+  private func run(_ line: Line, pasted: PastedCommand?, as step: Block.Step? = nil, _ outcome: inout Outcome)
+    async throws(ExitRequest) -> StepResult
+  {
     let statement = line.statement
     // Skip a switch to another cluster. A login stays on this cluster, so it is skipped only after a failure.
     if keepsCluster, let parsed = try? line.command.get(), parsed.effects.contains(.connects),
@@ -231,9 +304,10 @@ package struct ScriptRunner {
     {
       // Count this as a failure, so that later logins and writes, which were meant for that cluster, are skipped too.
       outcome.status = ExitStatus.error
-      return session.note(
-        Warning("`\(parsed.command.name)` in ~/.etchrc is skipped, because a flag selects the cluster"))
+      session.note(Warning("`\(parsed.command.name)` in ~/.etchrc is skipped, because a flag selects the cluster"))
+      return .failed
     }
+    let skippedCount = step?.use == .answer ? session.script.skippedSteps.count : nil
     do {
       if isStartupFile, outcome.status != ExitStatus.success, !session.settings.keepsGoing {
         try await WriteBan.imposing(ShellError("this line was skipped because an earlier line failed")) {
@@ -244,20 +318,28 @@ package struct ScriptRunner {
       } else {
         try await run(line, pasted: pasted)
       }
+      if let skippedCount, session.script.skippedSteps.count > skippedCount, step?.isAnswerIgnored == false {
+        throw HeldWrites(session: session).unknownCourse(
+          "the answer of this command",
+          remedy: line.call.innermost.first.redirections.isEmpty ? nil : "pass --run-let to run the programs after a |",
+          at: statement.words[0])
+      }
       end(statement, with: nil, &outcome)
+      return .done
     } catch var request as ExitRequest {
-      showFrame(of: statement, nil)
+      showFrame(of: statement, nil, outcome)
       request.status = request.status ?? outcome.status
       throw request
     } catch {
+      if step?.wantsAnswer == true, let no = try? line.command.get().no(in: error) { return .no(no) }
       if interpreter == nil, !isStartupFile { session.recordFailure(of: line) }
-      outcome.hasLineFailed = true
       end(statement, with: line.masked(explained(error), in: session), &outcome)
+      return .failed
     }
   }
 
   /// If the script was halted by a signal or a lost lock, returns that reason instead of the line's own error.
-  private func explained(_ error: any Error) -> any Error {
+  func explained(_ error: any Error) -> any Error {
     guard var reason = session.script.haltReason, !(error is ExitAfterReport) else { return error }
     let lineError = ShellError(any: error)
     // Keep the progress of a rolling operation, and the command that resumes it.
@@ -272,14 +354,16 @@ package struct ScriptRunner {
     return reason.with(cause: lineError.cause ?? "this line had already started and may have taken effect")
   }
 
-  private func end(_ statement: Statement, with error: (any Error)?, _ outcome: inout Outcome) {
-    guard let error else { return showFrame(of: statement, nil) }
+  func end(_ statement: Statement, with error: (any Error)?, _ outcome: inout Outcome) {
+    guard let error else { return showFrame(of: statement, nil, outcome) }
     if let failure = error as? ExitAfterReport {
       if outcome.status == ExitStatus.success { outcome.status = failure.status }
-      showFrame(of: statement, ShellError(failure.summary.message, status: failure.status))
+      let summary = ShellError(failure.summary.message, status: failure.status)
+      if outcome.isInBlock { session.script.lastFailure = summary }
+      showFrame(of: statement, summary, outcome)
     } else {
       report(ShellError(any: error), in: statement, &outcome)
-      showFrame(of: statement, ShellError(any: error))
+      showFrame(of: statement, ShellError(any: error), outcome)
     }
     outcome.isOver = !continuesAfterError
   }
@@ -293,8 +377,8 @@ package struct ScriptRunner {
 
   /// Prints a frame: a JSON line with the status, which tells a program that drives the script that a command's output
   /// has ended. A sourced file counts as one command, so its lines get no frames.
-  private func showFrame(of statement: Statement, _ error: ShellError?) {
-    guard session.showsFrames, session.mode == .script, !isSourced else { return }
+  private func showFrame(of statement: Statement, _ error: ShellError?, _ outcome: Outcome) {
+    guard !outcome.isInBlock, session.showsFrames, session.mode == .script, !isSourced else { return }
     func text(_ text: String?) -> Records.Field { text.map { .text(String($0.drop { $0 == " " })) } ?? .nothing }
     let frame: Record = [
       "line": .count(statement.line), "status": .count(error?.status ?? ExitStatus.success),
@@ -333,6 +417,22 @@ package struct ScriptRunner {
     let line = error.line ?? statement.line
     let column = error.column ?? statement.words.first?.column ?? 1
     return "\(reader.name):\(line):\(column): "
+  }
+}
+
+extension Line {
+  /// True for a refused line that opens a block or has an `exit`, such as `case … in`. Even with `keep-going`, the lines
+  /// after it must not run unconditionally.
+  fileprivate var isRefusedGuard: Bool {
+    guard case .failure = command, let last = statement.words.last else { return false }
+    if call.commands.contains(where: { $0.systemLine?.outline.endsInOpenBlock == true }) { return true }
+    let opensBlock = last.isKeyword("in") || (last.endsBare && last.bytes.last == UInt8(ascii: "{"))
+    return (opensBlock && call.first.command == nil) || statement.words.dropFirst().contains { $0.isKeyword("exit") }
+  }
+
+  /// True for `exit`, and if the next lines may be the command's input. They must not run if this line is skipped.
+  fileprivate var decidesNextLines: Bool {
+    ((try? command.get().layers) ?? []).contains { $0.mayReadNextLines || $0.command.name == "exit" }
   }
 }
 

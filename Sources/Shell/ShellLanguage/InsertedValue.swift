@@ -3,6 +3,15 @@ package struct InsertedValue: Sendable {
   /// Stands for a value that is not known yet. It is valid as a key, a number, a duration and an ID.
   package static let placeholder = InsertedValue(Array("1".utf8))
 
+  /// A reason not to write to a key of this name.
+  package enum Flaw: Sendable {
+    /// The value, or a segment of it, is the `null` that jq prints for a missing field.
+    case null
+    /// An empty variable has had a part in the name, which no longer shows the gap: `${path%/}` has removed the slash
+    /// before it, or it has widened a listing.
+    case lostSegment
+  }
+
   package var bytes: [UInt8]
   /// Set if the value is secret, or was read from keys.
   package var trace: TracedValue?
@@ -10,8 +19,7 @@ package struct InsertedValue: Sendable {
   package var item: ItemKind?
   /// The offsets at which an empty variable has left out a part, as in `/tenants/$name` with no name.
   package var gaps: [Int] = []
-  /// True if the value, or a segment of it, is the `null` that jq prints for a missing field.
-  package var hasNull = false
+  package var flaw: Flaw?
   /// The revision that a command has read or written to get the value.
   package var revision: Int64?
 

@@ -19,6 +19,10 @@ public struct ShellError: Error, Sendable, Equatable {
   /// A line below the explanation, such as how long the command took.
   public var footnote: String?
   public var status: Int32
+  /// True for a command's "no", such as a missing key, on which a condition may branch. An outage or a typo is none.
+  public var isNo = false
+  /// True if a `$(…)` has failed, so that the command around it has not run.
+  public var precedesCommand = false
   /// The position of the word that caused the error, counted from 1. Nil if the whole statement did.
   public var line: Int?
   public var column: Int?
@@ -70,6 +74,13 @@ public struct ShellError: Error, Sendable, Equatable {
     case is CancellationError: self.init("interrupted", status: ExitStatus.interrupted)
     default: self.init(String(describing: error))
     }
+  }
+
+  /// The same error, as a command's "no".
+  public var asNo: ShellError {
+    var error = self
+    error.isNo = true
+    return error
   }
 
   /// The same error with a new message, made from the old one.

@@ -44,9 +44,12 @@ extension Word {
       if filler == nil { for gap in value.gaps { marks.valueParts.append(start + gap..<start + gap) } }
       if let kind = value.item { marks.itemParts.append(ItemPart(range: start..<result.count, kind: kind)) }
       if let trace = value.trace { marks.tracedValues.append(trace) }
-      if value.hasNull, filler == nil {
-        let isSegment = endsSegment && (start == 0 || result[start - 1] == Self.slash)
-        if isSegment || value.bytes.contains(Self.slash) { marks.hasNull = true }
+      if let flaw = value.flaw, filler == nil {
+        let beginsSegment =
+          start == 0 || result[start - 1] == Self.slash || (looksLikeFlag && result[start - 1] == UInt8(ascii: "="))
+        if (beginsSegment && endsSegment) || value.bytes.contains(Self.slash) || flaw == .lostSegment {
+          marks.flaw = flaw
+        }
       }
     }
     if let first = insertions.first {

@@ -86,7 +86,10 @@ extension Word {
   }
 
   /// True for letters, digits and underscores that don't begin with a digit, as in a shell.
-  public static func isVariableName(_ text: some Collection<UInt8>) -> Bool {
+  public static func isVariableName(_ text: [UInt8]) -> Bool { isVariableName(text[...]) }
+
+  /// This isn't generic, because across modules that would take ten times as long.
+  public static func isVariableName(_ text: ArraySlice<UInt8>) -> Bool {
     guard let first = text.first, !(UInt8(ascii: "0")...UInt8(ascii: "9")).contains(first) else { return false }
     return text.allSatisfy(isNameCharacter)
   }

@@ -27,7 +27,7 @@ public struct Word: Sendable, Equatable {
     var variableName: String?
     var variableParts: [Range<Int>] = []
     var expansions: [ExpansionPlace] = []
-    var hasNull = false
+    var flaw: InsertedValue.Flaw?
     var revision: Int64?
     var valueParts: [Range<Int>] = []
     var itemParts: [ItemPart] = []
@@ -104,8 +104,8 @@ public struct Word: Sendable, Equatable {
     set { unboxedMarks.expansions = newValue }
   }
 
-  /// True if a pipeline's `null` is the whole word, or a segment of it.
-  package var hasNull: Bool { if case .of(let marks)? = marks { marks.hasNull } else { false } }
+  /// The flaw of a value that is the whole word, or a segment of it.
+  package var flaw: InsertedValue.Flaw? { if case .of(let marks)? = marks { marks.flaw } else { nil } }
 
   /// The revision of the command whose result is the whole word.
   package var revision: Int64? { if case .of(let marks)? = marks { marks.revision } else { nil } }

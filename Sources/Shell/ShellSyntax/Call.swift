@@ -34,6 +34,16 @@ package indirect enum Call: Sendable {
     }
   }
 
+  /// The variables that the words use, also in `${NAME:-…}` and `$(…)`.
+  package var variableNames: [String] {
+    (commands + substitutions.flatMap(\.call.commands)).flatMap { command in
+      let modified = command.expansions.values.joined().compactMap {
+        if case .parameter(let name, _, _, _) = $0 { name } else { nil }
+      }
+      return command.words.flatMap(\.references).map(\.name) + modified
+    }
+  }
+
   /// The commands of every `$(…)`, at any depth.
   package var substitutions: [Substitution] {
     commands.flatMap(\.substitutions).flatMap { [$0] + $0.call.substitutions }
@@ -84,6 +94,7 @@ package struct SimpleCommand: Sendable {
   package let nameCount: Int
   let earlyFlags: [Word]
   package internal(set) var redirections = Redirections([])
+  package internal(set) var streams = Streams()
   /// An operator among the arguments that can't begin a pipe or redirection where it stands.
   var strayOperator: StrayOperator?
   /// The trees of the words' ``Word/expansions``, by the positions in ``ownWords``. A word with an error has none.
@@ -118,7 +129,7 @@ package struct SimpleCommand: Sendable {
 
 struct StrayOperator: Sendable {
   enum Reason {
-    /// The command takes its words as they are, as `echo` does.
+    /// The command takes its words as they are, as `test` does.
     case isAmongLiteralWords
     /// It stands among a program's arguments, after `--`.
     case followsDashes

@@ -28,16 +28,11 @@ package struct Separator: Sendable {
   /// How a script can get the separator's effect.
   package var remedy: String {
     let quoting = "if `\(kind.rawValue)` is meant as text, quote it"
-    switch kind {
-    case .or:  // On its own line, the next command would run after a success, and not after a failure.
-      return """
-        etch has no `||`: a script stops at its first error; for a conditional write, use `txn if`, and to accept a \
-        missing key or an existing name, add --missing-ok or --exists-ok; \(quoting)
-        """
-    case .and:
-      return "write each command on its own line; with `:set keep-going off`, an error stops a script; \(quoting)"
-    case .background, .semicolon: return "write each command on its own line; \(quoting)"
-    }
+    guard kind != .background else { return "write each command on its own line; \(quoting)" }
+    return """
+      `\(kind.rawValue)` joins only whole commands\(kind == .or ? " of a script" : ""), and not those after `each`, in \
+      an alias or in $(…); \(quoting)
+      """
   }
 }
 

@@ -37,11 +37,7 @@ extension Statement {
     var statement = self
     statement.words.removeLast()
     if last.isKeyword(";") { return statement }
-    var shortened = last.part(last.bytes.indices.dropLast())
-    shortened.quotedSource?.removeLast()
-    // If the word has quotes, treat its new end as quoted, so that the semicolon left over from `'a;';` stays literal.
-    shortened.endsBare = last.origin == .bare
-    statement.words.append(shortened)
+    statement.words.append(last.withoutSemicolon)
     return statement
   }
 
@@ -55,5 +51,16 @@ extension Statement {
 
   private var tailText: String {
     commandEnd == words.count ? "" : " " + String(decoding: words[commandEnd...].finalText, as: UTF8.self)
+  }
+}
+
+extension Word {
+  var withoutSemicolon: Word {
+    guard endsInSemicolon else { return self }
+    var shortened = part(bytes.indices.dropLast())
+    shortened.quotedSource?.removeLast()
+    // If the word has quotes, treat its new end as quoted, so that the semicolon left over from `'a;';` stays literal.
+    shortened.endsBare = origin == .bare
+    return shortened
   }
 }

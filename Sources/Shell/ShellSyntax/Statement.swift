@@ -2,6 +2,15 @@ import ShellLanguage
 
 /// The words of a line as they were typed, and whether a trailing `&` sends it to the background.
 public struct Statement: Sendable, Equatable {
+  /// Where a command stands, which decides how strictly its words are read.
+  package enum Position: Sendable {
+    case line
+    /// In the body of `if`, a loop or braces.
+    case block
+    /// After `if`, `elif`, `while` or `until`, where a name that etch doesn't know is a program.
+    case condition
+  }
+
   public var words: [Word]
   public var isBackground: Bool
   /// True for the command in a line that was written for Bash, whose quotes insert a variable without escapes.
@@ -9,6 +18,7 @@ public struct Statement: Sendable, Equatable {
   /// True if a program may have written the line, with data in double quotes. A `$(…)` in that data must not run, and a
   /// `$NAME` must not read the environment.
   package var mayBeGenerated = false
+  package var position = Position.line
   /// The first line of the statement, counted from 1.
   public var line: Int
   /// True if a comment follows whose `#` has no space after it, as in `put /color #ff0000`.
@@ -36,7 +46,7 @@ public struct Statement: Sendable, Equatable {
 
   /// True if no word has a variable, or anything that a ``TextRule`` examines. The words are then all that there is to
   /// know about a command that runs no other.
-  package var isPlain: Bool { !isBackground && words.indices.allSatisfy { words[$0].isPlain } }
+  package var isPlain: Bool { !isBackground && position == .line && words.indices.allSatisfy { words[$0].isPlain } }
 }
 
 /// Decides whether the next line belongs to a statement that has a ``Statement/trailingOperator``.

@@ -21,6 +21,14 @@ extension Word {
   /// True for `&&`, `||` and `|` outside quotes.
   var joinsCommands: Bool { bytes.count <= 2 && isBare && valueParts.isEmpty && ["&&", "||", "|"].contains(text) }
 
+  /// True for a separator, and for a keyword such as `then` if it is the first word of its command.
+  func mayPrecedeCommand(isFirst: Bool) -> Bool {
+    guard endsBare, let last = bytes.last else { return false }
+    if last == UInt8(ascii: ";") { return true }
+    if last == UInt8(ascii: "&") || last == UInt8(ascii: "|") { return bytes.count == 2 && joinsCommands }
+    return isFirst && Keyword(self)?.precedesCommand == true
+  }
+
   /// True for JSON typed without outer quotes, the only word without expansions whose quoted source equals its bytes.
   package var isUnquotedJSON: Bool { quotedSource == bytes && !endsBare && expansions.isEmpty }
 

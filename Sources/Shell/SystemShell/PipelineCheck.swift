@@ -25,10 +25,11 @@ package struct PipelineCheck: Sendable {
   /// - `etch_left OUTPUT` tells whether the reader is done. A blind check finds out by writing to the pipe.
   /// - `etch_end STATUS INPUT OUTPUT ALLOWED NAME` judges a stage unless OUTPUT is empty, and records that it is done.
   ///   It records a failure in OUTPUT.failed, and a predicate's status 1 in OUTPUT.false. Unless NAME is empty, a
-  ///   failure also ends the line, through SIGUSR1, because the function runs in a subshell.
+  ///   failure also ends the line, through SIGUSR1, because the function runs in a subshell. In a condition, a failure
+  ///   that is no answer sends SIGUSR2, for a status on which etch doesn't branch.
   /// - `etch_finish STATUS FILE…` gives the pipeline a status that shows the failure to `&&`, `||` and `if`.
   private static let functions = """
-    trap 'exit 1' USR1; \
+    trap 'exit 1' USR1; trap 'exit 126' USR2; \
     etch_begin() { etch_last=$? etch_options=$- etch_blind=; \
     for etch_file do echo 2>/dev/null >>"$etch_file" || etch_blind=1; done; }; \
     etch_resume() { case $etch_options in *e*) set -e;; esac; return "$etch_last"; }; \
@@ -45,7 +46,8 @@ package struct PipelineCheck: Sendable {
     elif ! { etch_in "$1" "$etch_closed" && etch_left "$3"; }; then \
     echo 2>/dev/null >>"$3.failed"; [ -z "$5" ] || { \
     echo "$5 failed with status $1 inside a pipeline; to ignore the failure, write (PROGRAM || true)" >&2; \
-    kill -USR1 "$$"; }; fi; \
+    etch_signal=USR1; if etch_in condition "$4" && { [ "$1" -gt 125 ] || { [ "$1" != 1 ] && etch_in strict "$4"; }; }; \
+    then etch_signal=USR2; fi; kill -"$etch_signal" "$$"; }; fi; \
     [ -z "$2" ] || true 2>/dev/null >|"$2"; return "$1"; }; \
     etch_finish() { etch_status=$1; shift; for etch_file do if [ -s "$etch_file.failed" ]; then \
     true >|"$etch_file.failed"; [ "$etch_status" != 0 ] || etch_status=1; fi; done; return "$etch_status"; };
@@ -69,6 +71,7 @@ package struct PipelineCheck: Sendable {
   private let inBash: Bool
   private let isStored: Bool
   private let isJob: Bool
+  private let isCondition: Bool
   private var files: [String] = []
   /// The files that show that a predicate had status 1, with its name.
   private var predicateFiles: [(path: String, name: String)] = []
@@ -82,7 +85,11 @@ package struct PipelineCheck: Sendable {
   ///   - isStored: true if `let` or `put` stores the output, or `each` takes its items from it.
   ///   - isJob: true if etch waits for the line, although it ends in `&`.
   ///   - isFed: true if the first program reads the output of an etch command.
-  package init?(_ line: SystemLine, inBash: Bool, isStored: Bool, isJob: Bool = false, isFed: Bool = false) {
+  ///   - isCondition: true if etch branches on the line's status.
+  package init?(
+    _ line: SystemLine, inBash: Bool, isStored: Bool, isJob: Bool = false, isFed: Bool = false,
+    isCondition: Bool = false
+  ) {
     let outline = isFed && isStored ? SystemLineOutline(line.text.utf8, isFed: true) : line.outline
     let isAwaited = isJob || outline.waitsForBackground
     let pipelines = outline.pipelines.filter { pipeline in
@@ -96,6 +103,7 @@ package struct PipelineCheck: Sendable {
     self.inBash = inBash
     self.isStored = isStored
     self.isJob = isJob
+    self.isCondition = isCondition
     directory = UnixSocket.makePrivateDirectory(prefix: "etch-pipeline")
     for pipeline in pipelines { wrap(pipeline, of: outline) }
     var bytes = Array(line.text.utf8)
@@ -123,6 +131,7 @@ package struct PipelineCheck: Sendable {
       let deciding = own.filter { !Self.printers.contains($0.name) && $0.name != "read" && $0.name != "" }
       let name = Self.shownName(of: own.map(\.decidingName))
       var allowed = isJob ? ["\(128 + SIGTERM)"] : []  // Scripts stop their own servers with `!kill`.
+      if isCondition { allowed += ["condition"] + (own.last?.answersWithOne == true ? ["strict"] : []) }
       if !isLast, isPrinter[index + 1] { allowed.append("\(128 + SIGPIPE)") }
       if !isLast, !deciding.isEmpty, deciding.allSatisfy(\.isPredicate) {
         let mayNotStart = own.contains { !$0.redirections.isEmpty || $0.words.contains { $0.text.contains("${") } }
@@ -131,7 +140,8 @@ package struct PipelineCheck: Sendable {
       }
       // `2>/dev/null` says that the user expects a failure. The incomplete output must still not be stored,
       // but a fallback after `||` must not be appended to it either.
-      let isExcused = outline.testsPredicate(pipeline) || (stage.isSilenced && (!isStored || pipeline.isHandled))
+      let isExcused =
+        outline.testsPredicate(pipeline) || (stage.isSilenced && ((!isStored && !isCondition) || pipeline.isHandled))
       let output = isLast || isExcused ? "''" : quoted[index]
       let input = index == 0 || isPrinter[index] ? "''" : quoted[index - 1]
       let arguments = "\(input) \(output) '\(allowed.joined(separator: " "))' '\(pipeline.isHandled ? "" : name)'"

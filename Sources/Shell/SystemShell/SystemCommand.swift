@@ -7,6 +7,8 @@ package struct SystemCommand: Sendable {
   package var separator = ""
   /// True in a pipeline or in parentheses, where the command can't affect the rest of the line.
   package var isInSubshell = false
+  /// True within `for`, `while` or `until`.
+  package var isInLoop = false
   /// True within `$(…)` or backticks.
   package var isSubstituted = false
   /// The number of substitutions around the command, including `<(…)` and `>(…)`.
@@ -46,6 +48,9 @@ package struct SystemCommand: Sendable {
   }
 
   package var isPredicate: Bool { Self.predicates.contains(decidingName) }
+
+  /// True if status 1 means "no", and any other is an error.
+  package var answersWithOne: Bool { isPredicate || SystemLine.jsonTools.contains(decidingName) }
 
   package var onlyChecks: Bool { isPredicate || Self.harmlessPrograms.contains(decidingName) }
 

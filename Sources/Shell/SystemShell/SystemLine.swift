@@ -9,6 +9,7 @@ package struct SystemLine: Sendable {
     "shopt", "source", "trap", "umask", "unset",
   ]
 
+  package static let jsonTools: Set = ["jq", "gojq", "jaq", "yq"]
   /// `command -p` finds `cat` even if the script has set a variable named PATH.
   private static let copier = "command -p cat"
 

@@ -37,6 +37,7 @@ package struct SystemLineOutline: Sendable {
   private static let closings = [
     "(": ")", "{": "}", "if": "fi", "while": "done", "until": "done", "for": "done", "case": "esac",
   ]
+  private static let laterKeywords: Set = ["then", "elif", "else", "fi", "do", "done", "}"]
   private static let unsupportedKeywords: Set = ["function", "select", "coproc"]
 
   package let tokens: [SystemToken]
@@ -49,6 +50,12 @@ package struct SystemLineOutline: Sendable {
   package private(set) var isBackground = false
   /// False if the line has a syntax error or rare syntax, such as a here-document, so that the pipelines may be wrong.
   package private(set) var isReliable: Bool
+  /// The position of the first `;` before a keyword such as `done` that belongs to no block of this line.
+  package private(set) var endBeforeStrayKeyword: Int?
+  /// The `&&`, `||` and `;` outside all blocks that another command follows.
+  package private(set) var outerSeparators: Set<String> = []
+  /// True if the line ends in a word such as `do` or `{`, so that the block's commands would be on the next lines.
+  package private(set) var endsInOpenBlock = false
   /// False if the line ends within quotes or parentheses.
   package let isComplete: Bool
 
@@ -65,7 +72,10 @@ package struct SystemLineOutline: Sendable {
     isComplete = scanner.isComplete
     isReliable = scanner.isComplete && !scanner.hasEscapeInBackticks
     for index in tokens.indices { read(at: index) }
-    if !outerLevels.isEmpty { isReliable = false }
+    if !outerLevels.isEmpty {
+      endsInOpenBlock = isReliable && ["{", "do", "then", "in"].contains(tokens.last?.bareWord)
+      isReliable = false
+    }
     endList()
     while !outerLevels.isEmpty {
       level = outerLevels.removeLast()
@@ -152,6 +162,7 @@ package struct SystemLineOutline: Sendable {
     let token = tokens[index]
     let next = tokens.dropFirst(index + 1).first
     let sign = token.text
+    if outerLevels.isEmpty, next != nil, ["&&", "||", ";"].contains(sign) { outerSeparators.insert(sign) }
     switch sign {
     case "(" where !level.command.words.isEmpty:  // `NAME()` defines a function, whose body follows.
       guard next?.text == ")" else { return isReliable = false }
@@ -163,6 +174,11 @@ package struct SystemLineOutline: Sendable {
       if next?.text == "(", next?.range.lowerBound == token.range.upperBound { isReliable = false }  // Bash's `((`.
       return open(token)
     case ")": return close(token, matches: level.opening == "(")
+    case ";"
+    where outerLevels.isEmpty && endBeforeStrayKeyword == nil && Self.laterKeywords.contains(next?.bareWord ?? ""):
+      endBeforeStrayKeyword = token.range.lowerBound
+      isInFirstList = false
+      endList()
     case "|", "|&":
       if outerLevels.isEmpty { lastPipe = token.range.lowerBound }
       if sign == "|&" || level.stage == nil || next == nil { isReliable = false }
@@ -218,6 +234,7 @@ package struct SystemLineOutline: Sendable {
     var command = SystemCommand(separator: level.command.separator, isSubstituted: level.command.isSubstituted)
     command.substitutionDepth = level.command.substitutionDepth
     command.isInSubshell = level.command.isInSubshell || token.kind != .word
+    command.isInLoop = level.command.isInLoop || Self.closings[token.text] == "done"
     outerLevels.append(level)
     level = Level(opening: token.text, command: command, listStart: pipelines.count)
   }

@@ -12,7 +12,7 @@ extension Command {
   private static let fromKey = Flag.scope("from-key", "check all keys greater than or equal to the specified key")
 
   package static let can = Command(
-    "can", group: .auth, summary: "Checks whether a user may read or write a key",
+    "can", group: .auth, summary: "Checks whether a user may read or write a key", no: .marked,
     parameters: [
       Parameter("user", .user), Parameter("right", .choice(["read", "write"])),
       Parameter("key", .key).naming(.permission),
@@ -44,7 +44,7 @@ extension Command {
     await invocation.informIfAuthenticationIsDisabled()
     let answer = question.answer(for: user, with: roleNames, roles)
     invocation.report(answer.text, ["permitted": .flag(answer.isYes)])
-    if !answer.isYes { throw ExitAfterReport(status: ExitStatus.error) }
+    if !answer.isYes { throw ExitAfterReport(status: ExitStatus.error, no: "the user lacks the permission") }
   }
 }
 

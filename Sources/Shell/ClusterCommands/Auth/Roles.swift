@@ -7,7 +7,8 @@ import ShellLanguage
 
 extension Command {
   package static let roleAdd = Command(
-    "role add", group: .auth, summary: "Creates a role without permissions", parameters: [Parameter("role", .role)],
+    "role add", group: .auth, summary: "Creates a role without permissions", no: .etcd(.roleAlreadyExists),
+    parameters: [Parameter("role", .role)],
     flags: [existsOK], examples: ["role add app", "role add app --exists-ok"], effects: .administers,
     output: .plain, arityMessage: "role add command requires role name as its argument"
   ) { invocation in
@@ -33,7 +34,7 @@ extension Command {
   }
 
   package static let roleGet = Command(
-    "role get", group: .auth, summary: "Shows the keys that a role may read and write",
+    "role get", group: .auth, summary: "Shows the keys that a role may read and write", no: .etcd(.roleNotFound),
     parameters: [Parameter("role", .role)],
     examples: ["role add app", "role grant-permission app read /app/ --prefix", "role get app"],
     output: .plain, arityMessage: "role get command requires role name as its argument"

@@ -15,7 +15,7 @@ extension Command {
   static let existsOK = Flag.bool("exists-ok", "succeed without making changes if the name already exists")
 
   package static let userAdd = Command(
-    "user add", group: .auth, summary: "Creates a user", parameters: [.account("name")],
+    "user add", group: .auth, summary: "Creates a user", no: .etcd(.userAlreadyExists), parameters: [.account("name")],
     flags: [isInteractive, newPassword, noPassword, existsOK],
     details: """
       Prompts for the password without echoing it. You can instead specify the user as NAME:PASSWORD or pass
@@ -55,7 +55,8 @@ extension Command {
   private static let isDetailed = Flag.bool("detail", "also show the permissions of each role")
 
   package static let userGet = Command(
-    "user get", group: .auth, summary: "Shows the roles of a user", parameters: [Parameter("name", .user)],
+    "user get", group: .auth, summary: "Shows the roles of a user", no: .etcd(.userNotFound),
+    parameters: [Parameter("name", .user)],
     flags: [isDetailed],
     examples: ["user add alice --no-password", "user get alice --detail"],
     output: .plain, arityMessage: "user get command requires user name as its argument"

@@ -7,7 +7,7 @@ import ShellOutput
 
 extension Command {
   package static let clusterHealth = Command(
-    "cluster-health", group: .v2, summary: "Checks the health of each member and of the cluster",
+    "cluster-health", group: .v2, summary: "Checks the health of each member and of the cluster", no: .unhealthy,
     details: """
       Prints one line per member, followed by the health of the cluster: healthy, degraded (there is a problem, but
       writes still work), unhealthy (writes fail), or unknown (the cluster cannot be checked from this host). The exit

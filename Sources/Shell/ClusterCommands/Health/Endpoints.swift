@@ -8,7 +8,7 @@ import ShellOutput
 
 extension Command {
   package static let endpointHealth = Command(
-    "endpoint health", group: .health, summary: "Checks whether each endpoint can serve a read",
+    "endpoint health", group: .health, summary: "Checks whether each endpoint can serve a read", no: .unhealthy,
     flags: [EndpointFlags.cluster],
     details: """
       An endpoint is healthy if it responds to a linearizable read and no alarm is active. All endpoints are checked

@@ -6,7 +6,7 @@ import ShellOutput
 
 extension Command {
   package static let health = Command(
-    "health", group: .health, summary: "Monitors the cluster briefly and diagnoses problems",
+    "health", group: .health, summary: "Monitors the cluster briefly and diagnoses problems", no: .unhealthy,
     parameters: [Parameter("duration", .duration, optional: true)], flags: [MetricsURLs.flag],
     details: """
       Runs the same checks as `status`, and also measures read and write latency on each member for five seconds, or

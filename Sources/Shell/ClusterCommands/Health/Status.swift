@@ -5,7 +5,7 @@ import ShellOutput
 
 extension Command {
   package static let status = Command(
-    "status", group: .health, summary: "Shows every member, what is wrong, and how to fix it",
+    "status", group: .health, summary: "Shows every member, what is wrong, and how to fix it", no: .unhealthy,
     flags: [MetricsURLs.flag],
     details: """
       Shows each member's address, whether it is the leader, its Raft term and index, replication lag, database size

@@ -35,7 +35,7 @@ extension Command {
       return show(name.text, expansion)
     }
     func isCommand(_ text: String) -> Bool { session.table.firstWords.contains(text) || session.table[text] != nil }
-    if isCommand(name.text) {
+    if isCommand(name.text) || Keyword(rawValue: name.text) != nil {
       throw ShellError("\(name.shown) is already a command", remedy: "choose another name", at: name)
     }
     // Expanded right away, so that no alias can refer to itself.

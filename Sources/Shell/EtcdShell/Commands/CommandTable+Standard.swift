@@ -27,7 +27,7 @@ extension CommandTable {
     .makeMirror, .checkPerf, .checkDatascale, .checkV2Store, .benchPut, .benchGet, .benchWatch, .benchTransaction,
     .settings, .connect, .context, .use, .source, .let, .alias, .each, .repeat, .every, .time, .sleep, .explain,
     .system,
-    .echo, .history, .clear,
+    .echo, .test, .bracketedTest, .succeed, .fail, .history, .clear,
     .completion, .options, .version, .help, .exit,
     .set, .mk, .update, .rm, .mkdir, .rmdir, .clusterHealth,
   ])

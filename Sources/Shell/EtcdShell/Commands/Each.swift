@@ -85,7 +85,9 @@ private struct LoopRun {
     try await loop.checkDestinations(of: items, in: session)
     if asksFirst { try await confirmWithoutPreview(items) }
     try await session.withWriteLog { $0.journal }.grouping(as: invocation.command.name) {
-      try await RunningLoop.$current.withValue(RunningLoop(loop, exclusions: exclusions)) {
+      let runsFile = loop.sample.layers.contains { $0.effects.contains([.runsLines, .readsFiles]) }
+      let running = RunningLoop(of: loop.name, exclusions: exclusions.map { [$0] } ?? [], runsFile: runsFile)
+      try await RunningLoop.$current.withValue(running) {
         try await runCommand(for: items, on: output)
       }
     }

@@ -2,6 +2,7 @@ import KeyCommands
 import Scripting
 import ShellCore
 import ShellFlags
+import ShellSyntax
 
 /// Decides whether the command of an `each` can run before the user has confirmed it, because it has no lasting effect
 /// except on keys.
@@ -20,6 +21,10 @@ struct LoopPreview {
     let settings = session.settings
     do {
       while let statement = try await reader.nextStatement() {
+        // A condition may no longer hold after the question.
+        if var blocks = BlockReader(for: statement, session.parser), try blocks.add(statement)?.isCommand != true {
+          return false
+        }
         guard changesOnlyKeys(try Line(statement, session.table, settings).command.get()) else { return false }
       }
       return true

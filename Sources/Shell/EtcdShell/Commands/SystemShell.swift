@@ -18,9 +18,12 @@ extension Command {
   ) { invocation in
     invocation.console.flush()
     let line = SystemLine(invocation.words[0].text)
-    let status = try await invocation.session.run(line, printingOn: invocation.divertedOutput)
+    let status = try await invocation.session.run(
+      line, printingOn: invocation.divertedOutput, isCondition: invocation.context.wantsAnswer)
     guard status != ExitStatus.success else { return }
     let remedy = status == ExitStatus.commandNotFound ? invocation.session.remedy(forMissingProgramIn: line) : nil
-    throw ShellError("exit status \(status)", remedy: remedy, status: status)
+    var error = ShellError("exit status \(status)", remedy: remedy, status: status)
+    error.isNo = line.isNo(status)
+    throw error
   }
 }

@@ -6,7 +6,7 @@ import ShellLanguage
 
 extension Command {
   package static let get = Command(
-    "get", group: .keys, summary: "Reads a key, or a range of keys",
+    "get", group: .keys, summary: "Reads a key, or a range of keys", no: .marked(if: GetFlags.requiresKey),
     parameters: [
       Parameter("key", .key, .reads).triedAsTyped.checkedAfterMiss, Parameter("range_end", .key, optional: true),
     ],
@@ -56,7 +56,7 @@ extension Invocation {
   /// Throws if an empty result is an error: for a pattern, and for a single key in a format that would print nothing.
   fileprivate func failIfKeyIsRequired(by request: RangeRequest, at revision: Int64) async throws {
     if isPattern(at: 0) { throw noMatch(for: words[0]) }
-    let printsNothing = !request.countOnly && (format == .simple || format == .yaml)
+    let printsNothing = !request.countOnly && (format == .simple || format == .yaml || context.wantsAnswer)
     // An `etcdctl …` line in a script or in `$(…)` succeeds, as etcdctl does.
     let isForPerson = isTypedAtPrompt && console.result == nil
     let failsOnMissingKey = conventions.failsOnMissingKey && (isForPerson || !context.isForEtcdctl)

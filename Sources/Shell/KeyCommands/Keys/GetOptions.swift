@@ -103,6 +103,12 @@ enum GetFlags {
   static let maxCreateRevision = Flag.integer("max-create-rev", "omit keys created after this revision")
   static let valueOnly = Flag.bool("print-value-only", "print only the values, without their keys (requires -w simple)")
   static let missingOK = Flag.bool("missing-ok", "do not treat a missing key as an error")
+
+  /// True if the line reads one key, and can fail because it is missing.
+  static func requiresKey(_ parsed: CommandTable.Parsed) -> Bool {
+    let succeedsAnyway = [missingOK, countOnly, fromKey, Scope.prefix, Scope.directory].contains { parsed.flags[$0] }
+    return parsed.words.count == 1 && !succeedsAnyway && !parsed.context.isForEtcdctl
+  }
   static let stream = Flag.bool(
     "stream",
     "ask the server to stream the result (etcd 3.7); rarely needed, because most ranges are already read in pages")

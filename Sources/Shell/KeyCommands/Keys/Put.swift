@@ -7,6 +7,7 @@ import ShellLanguage
 extension Command {
   package static let put = Command(
     "put", group: .keys, summary: "Writes a value to a key",
+    no: .marked { $0.flags[PutFlags.ifAbsent] || $0.flags.isGiven(PutFlags.ifRevision) },
     parameters: [Parameter("key", .key, .creates).triedAsTyped, Parameter("value", .value, optional: true)],
     flags: PutFlags.all,
     details: """

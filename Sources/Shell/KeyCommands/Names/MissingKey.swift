@@ -30,7 +30,7 @@ extension Invocation {
       status: ExitStatus.conditionFailed, at: words.first)
     // A hint costs further requests, so look for one only if a person reads it.
     if personReadsResults { await addHint(to: &error, for: key, isDirectory: isDirectory) }
-    return error.copyingEtcdctl(V2Error.keyNotFound(key).error(at: revision).message)
+    return error.asNo.copyingEtcdctl(V2Error.keyNotFound(key).error(at: revision).message)
   }
 
   /// The message for a prefix or directory without keys; nil if the name stands for one key.

@@ -19,6 +19,10 @@ package enum V2Error {
     // The message begins with a space, because scripts match the two spaces in "Error:  100".
     var error = ShellError(plainText, remedy: remedy, status: ExitStatus.conditionFailed, at: word)
       .copyingEtcdctl(" \(text) [\(revision)]")
+    switch self {
+    case .keyNotFound, .revisionDiffers, .valueDiffers, .keyAlreadyExists: error.isNo = true
+    case .notAFile, .notADirectory, .directoryNotEmpty: break
+    }
     if case .valueDiffers(let key, let expected, let actual, isSecret: true) = self {
       // `assert --fails-with` can still match the message with the values unmasked.
       error.otherWordings =

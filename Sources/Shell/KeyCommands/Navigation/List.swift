@@ -11,7 +11,7 @@ extension Command {
   private static let isLong = Flag.bool("long", short: "l", "also show each key's value size, revision and lease")
 
   package static let ls = Command(
-    "ls", group: .navigation, summary: "Lists the keys and directories in a directory",
+    "ls", group: .navigation, summary: "Lists the keys and directories in a directory", no: .marked,
     parameters: [Parameter("directory", .directory, .reads, optional: true).repeatedAtPrompt],
     flags: [isRecursive, isLong], promptFlags: [ListingOrder.flag],
     details: """

@@ -17,7 +17,7 @@ extension Command {
   static let exitCodeFlag = Flag.bool("exit-code", "exit with status 4 if there are differences")
 
   package static let diff = Command(
-    "diff", group: .revisions, summary: "Compares keys across revisions or against a backup",
+    "diff", group: .revisions, summary: "Compares keys across revisions or against a backup", no: .marked,
     parameters: [
       Parameter("key", .pastKey, .reads, optional: true), Parameter("from", .revision, .readsOne, optional: true),
       Parameter("to", .revision, .readsOne, optional: true),
@@ -55,11 +55,13 @@ extension Command {
       "diff --prefix /app/ 2 3",
     ], output: .differences, options: DiffOptions.self
   ) { options, invocation in
+    let failsIfDifferent = invocation[exitCodeFlag] || invocation.context.wantsAnswer
     let isDifferent: Bool
     do {
       isDifferent = try await showDifferences(options, invocation)
-    } catch var error as ShellError where invocation[exitCodeFlag] && error.status == ExitStatus.conditionFailed {
-      // With --exit-code, status 4 means "there are differences", so a missing key needs another status.
+    } catch var error as ShellError where failsIfDifferent && error.status == ExitStatus.conditionFailed {
+      // Status 4 then means "there are differences", so a missing key needs another status.
+      error.isNo = false
       error.status = ExitStatus.error
       throw error
     }
@@ -68,8 +70,8 @@ extension Command {
     if !isDifferent {
       invocation.hint(isOneSided ? "an import would change nothing" : "no differences found")
     }
-    if isDifferent, invocation[exitCodeFlag] {
-      throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "there are differences")
+    if isDifferent, failsIfDifferent {
+      throw ExitAfterReport(status: ExitStatus.conditionFailed, no: "there are differences")
     }
   }
 

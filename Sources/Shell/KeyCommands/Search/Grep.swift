@@ -9,7 +9,7 @@ import ShellOutput
 
 extension Command {
   package static let grep = Command(
-    "grep", group: .navigation, summary: "Searches values for lines that match a pattern",
+    "grep", group: .navigation, summary: "Searches values for lines that match a pattern", no: .marked,
     parameters: [
       Parameter("pattern", .text).naming(.phrase), Parameter("directory", .directory, .reads, optional: true),
     ],
@@ -65,8 +65,8 @@ extension Command {
     try await printer.finish()
     if !hasChildren, !printer.isEmpty { invocation.informOfKeyInPipe(options) }
     try await invocation.explain(tally, of: options, isOutputEmpty: printer.isEmpty)
-    if options.form == .nothing, !tally.hasMatch {
-      throw ExitAfterReport(status: ExitStatus.conditionFailed, message: "no values match")
+    if options.form == .nothing || invocation.context.wantsAnswer, !tally.hasMatch {
+      throw ExitAfterReport(status: ExitStatus.conditionFailed, no: "no values match")
     }
   }
 }

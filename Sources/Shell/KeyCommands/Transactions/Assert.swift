@@ -14,7 +14,7 @@ extension Command {
     "fails-with", "expect the command that follows to fail with an error that contains this text")
 
   package static let assertion = Command(
-    "assert", group: .keys, summary: "Fails unless a comparison is true",
+    "assert", group: .keys, summary: "Fails unless a comparison is true", no: .marked,
     parameters: [Parameter("comparison", .text, repeated: true)], flags: [within, fails, failsWith],
     details: """
       Checks one or more comparisons, joined by `and`. If they are all true, nothing is printed. Otherwise assert
@@ -62,7 +62,7 @@ extension Command {
         for (words, comparison) in clusterParts {
           guard let found = try await comparison.contradiction(for: invocation) else { continue }
           let text = words.map(\.text).joined(separator: " ")
-          return ShellError("\(head): \(text)", cause: found, status: ExitStatus.conditionFailed, at: words.first)
+          return ShellError("\(head): \(text)", cause: found, status: ExitStatus.conditionFailed, at: words.first).asNo
         }
         if comparisons.isEmpty { return nil }
         return try await invocation.firstUnmet(of: comparisons, refusesMisorder: true).map { index, found in
@@ -102,7 +102,7 @@ extension Command {
     do {
       try await invocation.runInner()
     } catch {
-      let isMisuse = ShellError(any: error).status == ExitStatus.badArguments
+      let isMisuse = ShellError(any: error).status == ExitStatus.badArguments || ShellError(any: error).precedesCommand
       if isMisuse || error is ExitRequest || Task.isCancelled { throw error }
       let failure = (error as? ExitAfterReport)?.summary ?? ShellError(any: error)
       let message = invocation.secretMask(for: invocation.words).applied(

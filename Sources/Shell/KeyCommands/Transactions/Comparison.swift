@@ -191,7 +191,8 @@ package struct Comparison {
   /// The error for a comparison that doesn't hold. `assert --fails-with` can also match it with secrets unmasked.
   func failure(_ head: String, cause: String, under policy: SecretPolicy, at word: Word? = nil) -> ShellError {
     var error = ShellError(
-      "\(head): \(text(under: policy))", cause: cause, status: ExitStatus.conditionFailed, at: word)
+      "\(head): \(text(under: policy))", cause: cause, status: ExitStatus.conditionFailed, at: word
+    ).asNo
     error.otherWordings = ["\(head): \(text(under: SecretPolicy(showsSecrets: true)))"]
     return error
   }

@@ -11,6 +11,7 @@ extension Command {
 
   package static let txn = Command(
     "txn", group: .keys, summary: "Compares keys, then reads and writes in one atomic step",
+    no: .marked { !$0.context.isForEtcdctl },
     parameters: [Parameter("request", .text, optional: true, repeated: true)],
     flags: [interactive.flag] + Plan.flags,
     details: """
@@ -111,13 +112,13 @@ extension Invocation {
     }
     guard let response = simulated ?? sent else { return }
     if simulated == nil { try await show(.txn(response)) }
-    guard throwsIfUnmet, !response.succeeded else { return }
+    guard throwsIfUnmet || (context.wantsAnswer && !context.isForEtcdctl), !response.succeeded else { return }
     // If the `else` requests wrote keys, look for the failed comparison at the revision before their writes.
     let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }
     let comparedRevision = response.header.revision - (hasWritten ? 1 : 0)
     let unmet = try? await firstUnmet(of: request.comparisons, at: viewpoint.revision != 0 ? nil : comparedRevision)
     let head = "a comparison has failed"
-    guard let unmet else { throw ShellError(head, status: ExitStatus.conditionFailed) }
+    guard let unmet else { throw ShellError(head, status: ExitStatus.conditionFailed).asNo }
     throw request.comparisons[unmet.index].failure(head, cause: unmet.found, under: secretPolicy)
   }
 

@@ -33,7 +33,8 @@ struct TypedComparison {
       Text(word.bytes.enumerated().map { index, byte in (byte, !word.valueParts.contains { $0.contains(index) }) })
     }
     guard let first = words.first, let open = texts[0].firstIndex(where: { $0 == (UInt8(ascii: "("), true) }) else {
-      throw malformed()
+      throw malformed(
+        words.first?.valueParts.isEmpty == false ? "to compare a variable, write `[ \"$NAME\" = TEXT ]`" : nil)
     }
     target = String(decoding: first.bytes[..<open], as: UTF8.self)
     let rest = texts[0][(open + 1)...]

@@ -16,7 +16,8 @@ extension Command {
     "swap-with-index", "write only if the key was last modified at this revision")
 
   package static let set = Command(
-    "set", group: .v2, summary: "Sets a key and prints the new value", parameters: keyAndValue,
+    "set", group: .v2, summary: "Sets a key and prints the new value",
+    no: .marked { $0.flags.isGiven(swapWithValue) || $0.flags.isGiven(swapWithIndex) }, parameters: keyAndValue,
     flags: [PutFlags.timeToLive, swapWithValue, swapWithIndex],
     details: "Fails with exit status 4 if a condition is not met (error 101) or the key is missing (error 100).",
     examples: ["set /app/port 8080", "set /app/port 8081 --swap-with-value 8080"], effects: .writesKeys, output: .plain,
@@ -29,7 +30,7 @@ extension Command {
   }
 
   package static let mk = Command(
-    "mk", group: .v2, summary: "Creates a key, and prints its value", parameters: keyAndValue,
+    "mk", group: .v2, summary: "Creates a key, and prints its value", no: .marked, parameters: keyAndValue,
     flags: [PutFlags.timeToLive],
     details: "Fails with error 105 and exit status 4 if the key exists.", examples: ["mk /app/id 17"],
     effects: .writesKeys, output: .plain
@@ -38,7 +39,8 @@ extension Command {
   }
 
   package static let update = Command(
-    "update", group: .v2, summary: "Updates an existing key and prints the new value", parameters: keyAndValue,
+    "update", group: .v2, summary: "Updates an existing key and prints the new value", no: .marked,
+    parameters: keyAndValue,
     flags: [PutFlags.timeToLive], details: "Fails with error 100 and exit status 4 if the key is missing.",
     examples: ["set /app/port 8080", "update /app/port 8081"], effects: .writesKeys, output: .plain
   ) { invocation in
@@ -51,7 +53,7 @@ extension Command {
     "with-index", "remove only if the key was last modified at this revision")
 
   package static let rm = Command(
-    "rm", group: .v2, summary: "Removes a key or, with --recursive, a directory",
+    "rm", group: .v2, summary: "Removes a key or, with --recursive, a directory", no: .marked,
     parameters: [Parameter("key", .key, .changes).repeatedAtPrompt],
     flags: Flag.list(isRecursive, withValue, withIndex) + Plan.deletionFlags,
     details: """

@@ -39,16 +39,21 @@ struct Placeholders {
 }
 
 extension Session {
-  /// Applies an assignment or `cd` that isn't run.
-  func imitate(_ line: Line) {
+  /// Gives the variables made-up values.
+  func imitate(_ names: [String]) {
     var result = InsertedValue.placeholder
     result.revision = 1
-    for name in line.namesMeantToBeSet {
-      changeVariables { variables in
+    changeVariables { variables in
+      for name in names {
         try? variables.assign(result, to: name)  // It is too small to be refused.
         variables.hasPlaceholders = true
       }
     }
+  }
+
+  /// Applies an assignment or `cd` that isn't run.
+  func imitate(_ line: Line) {
+    imitate(line.namesMeantToBeSet)
     guard let parsed = try? line.command.get(), parsed.command.name == "cd" else { return }
     let directory = parsed.words.first.map { DirectoryPath.prefix(of: Data(viewpoint.directory($0.bytes))) }
     changeDirectory(to: Array(directory ?? Data()))
@@ -56,7 +61,7 @@ extension Session {
 }
 
 extension Line {
-  /// The variable of each assignment, and that of a refused line such as `export NAME=VALUE` or `for NAME in`.
+  /// The variable of each assignment, and that of a refused line such as `export NAME=VALUE`.
   fileprivate var namesMeantToBeSet: [String] {
     var names = [assignedName].compactMap(\.self)
     for command in call.commands where command.command?.syntax == .assignment && command.arguments.count > 1 {
@@ -67,7 +72,6 @@ extension Line {
     }
     guard (try? validCommand()) == nil, let first = statement.words.first else { return names }
     let second = statement.words.dropFirst().first
-    if first.isKeyword("for") { return names + [second?.text].compactMap(\.self) }
     guard first.isKeyword("export") || first.isKeyword("let") else { return names }
     return names + [second?.assignment?.name].compactMap(\.self)
   }

@@ -12,7 +12,7 @@ struct Forecast {
   var mayBeInInputLines = false
   /// False after `cd`, which makes key names relative to a directory.
   var isAtTopLevel = true
-  /// Above 0 in the command of an `each`, which may never run.
+  /// Above 0 in a block and in the command of an `each`, which may never run.
   var loopDepth = 0
   /// True if the names of the files that the script writes are not known, or are too many to keep.
   var mayWriteAnyFile = false
@@ -62,7 +62,7 @@ extension ScriptCheck {
       if parsed.effects.contains(.readsFiles) { forecast.isLost = true }  // `import -` may read all that is left.
     }
     if parsed.command.name == "cd" { forecast.isAtTopLevel = false }
-    if parsed.command.name == "exit" { forecast.isLost = true }
+    if parsed.command.name == "exit", forecast.loopDepth == 0 { forecast.isLost = true }
     guard parsed.effects.contains(.configures) else { return }
     let isCertain = !place.mayFail && !place.isCaptured && forecast.loopDepth == 0 && !forecast.mayBeInInputLines
     guard isCertain, !hasPlaceholders, parsed.redirection == nil else { return forecast.isLost = true }

@@ -19,7 +19,7 @@ package final class ScriptCheck {
   /// The resolved paths of the files that are being walked.
   private(set) var openFiles: [String] = []
   /// False while the script's first statement is checked, which no line precedes.
-  private var hasEarlierLines = false
+  var hasEarlierLines = false
   private var status = ExitStatus.success
 
   var isAutomatic: Bool { real != nil }
@@ -81,6 +81,14 @@ package final class ScriptCheck {
       var lastInputLine = 0
       do {
         guard let statement = try await reader.nextStatement() else { return }
+        if let blocks = BlockReader(for: statement, session.parser),
+          !forecast.mayBeInInputLines || statement.beginsBlock
+        {
+          guard let isChecked = await checkBlock(beginningWith: statement, blocks, &runbook, readBy: reader) else {
+            return
+          }
+          if isChecked { continue }
+        }
         if !isAutomatic || runbook.mayPrecedePassword || !isValidPlainWrite(statement) {
           let (line, kind) = runbook.read(statement)
           current = (line, kind)
@@ -101,7 +109,7 @@ package final class ScriptCheck {
     }
   }
 
-  private func check(_ line: Line, of kind: LineKind, _ runbook: inout Runbook, readBy reader: ScriptReader)
+  func check(_ line: Line, of kind: LineKind, _ runbook: inout Runbook, readBy reader: ScriptReader)
     async throws
   {
     let placeholders = Placeholders(in: line, session.variables)
@@ -122,7 +130,7 @@ package final class ScriptCheck {
     }
   }
 
-  private func report(_ error: ShellError, in statement: Statement?, of reader: ScriptReader, isEtcdctlLine: Bool) {
+  func report(_ error: ShellError, in statement: Statement?, of reader: ScriptReader, isEtcdctlLine: Bool) {
     forecast.isLost = true
     // The real run stops at its first statement before anything has happened, and reports the error itself.
     guard hasEarlierLines || !isAutomatic else { return }

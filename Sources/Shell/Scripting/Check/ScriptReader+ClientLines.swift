@@ -12,7 +12,9 @@ extension ScriptReader {
     copy.use(table.parser.systemLineRule)
     do {
       while let statement = try await copy.nextStatement() {
-        if case .own = LineKind(statement, table, Settings()), !LineKind.substitutesClient(statement, table) {
+        if case .own = LineKind(statement, table, Settings()), !LineKind.substitutesClient(statement, table),
+          !statement.beginsBlock || !LineKind.callsClient(statement.commandWords[...].typedText, table)
+        {
           continue
         }
         looksLikeShellScript = true

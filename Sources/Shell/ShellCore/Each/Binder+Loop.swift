@@ -22,12 +22,7 @@ extension Binder {
   mutating func bind(_ simple: inout SimpleCommand, toLoop consumer: Consumer) throws(ShellError)
     -> CommandTable.Parsed
   {
-    // A pipeline takes the status of its last program. With `cat` there, a `grep` without a match is no failure.
-    var source = try bind(&simple) { line in
-      line.outline.commands.last?.isPredicate == true ? SystemLine(line.text + "| command -p cat") : line
-    }
-    source.context.feedsLoop = true
-    if let mistake { throw mistake }
+    let source = try bind(list: &simple)
     let each = consumer.call.first
     let keyword = each.words[0]
     if let error = each.problem(.preventsReading) { throw error }
@@ -38,14 +33,6 @@ extension Binder {
           use `ls`, `find`, `keys`, `grep -l`, `get --keys-only`, `lease list`, `member list`, `user list` or \
           `role list`; for lines of text, use a program, as in `!cat FILE | each …` or `get KEY | jq -r '.[]' | each …`
           """, at: simple.words[0])
-    }
-    if source.command.listsItems?(source.flags) == true, let variables = expander?.variables,
-      let name = source.systemLine?.emptyName(in: variables)
-    {
-      throw .badArguments(
-        "the variable \(name) is empty, so the filter could select other items than intended",
-        remedy: "check what sets the variable; if it may be empty, write ${\(name)-}",
-        at: simple.redirections.words.last)
     }
     guard case .wrapper(_, let call) = consumer.call, let command = each.definition, let name = each.arguments.first,
       name.isBare, Word.isVariableName(name.bytes)
@@ -68,6 +55,25 @@ extension Binder {
     return parsed
   }
 
+  /// Reads the command that gives a loop its items.
+  mutating func bind(list simple: inout SimpleCommand) throws(ShellError) -> CommandTable.Parsed {
+    // A pipeline takes the status of its last program. With `cat` there, a `grep` without a match is no failure.
+    var source = try bind(&simple) { line in
+      line.outline.commands.last?.isPredicate == true ? SystemLine(line.text + "| command -p cat") : line
+    }
+    source.context.feedsLoop = true
+    if let mistake { throw mistake }
+    if source.command.listsItems?(source.flags) == true, let variables = expander?.variables,
+      let name = source.systemLine?.emptyName(in: variables)
+    {
+      throw .badArguments(
+        "the variable \(name) is empty, so the filter could select other items than intended",
+        remedy: "check what sets the variable; if it may be empty, write ${\(name)-}",
+        at: simple.redirections.words.last)
+    }
+    return source
+  }
+
   /// Binds the command to a made-up item. Throws if it is invalid, or unsuitable for running several times.
   private mutating func sample(of body: Statement, parsedAs call: Call, naming name: String) throws(ShellError)
     -> CommandTable.Parsed
@@ -83,7 +89,7 @@ extension Binder {
     } catch var error {
       isVariableMissing = line.failsForAnyValues(with: error)
       if let separator = Separator(among: body.words), separator.kind == .and || separator.kind == .semicolon {
-        error.remedy = "`each` runs one command; put several in a file, and run it with `each NAME source FILE`"
+        error.remedy = "`each` runs one command; for several, write `for NAME in $(LIST); do …; done` in a script"
       } else if table.beginsCommand(name), !table.beginsCommand(body.words[0].text) {
         throw .loopUsage(at: body.words[0])  // As in `each del $k`.
       }

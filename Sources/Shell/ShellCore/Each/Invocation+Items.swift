@@ -147,6 +147,6 @@ extension ItemList.Contents {
         remedy: "pipe the listing directly to `each`, and leave out names with --exclude",
         status: ExitStatus.invalidInput)
     }
-    return Dictionary(items.map { ($0.bytes, $0.kind) }) { $1 }
+    return Dictionary(items.map { ($0.bytes, $0.kind ?? .text) }) { $1 }
   }
 }

@@ -6,17 +6,30 @@ import ShellOutput
 import ShellTerminal
 import Synchronization
 
-/// A value for the variable of `each`.
+/// A value for the variable of a loop.
 package struct Item: Sendable {
   /// The item for checks.
   package static let placeholder = Item(bytes: InsertedValue.placeholder.bytes, kind: .text)
 
   package let bytes: [UInt8]
-  let kind: ItemKind
+  /// Nil for a word in the list of a `for`, which is an ordinary value.
+  let kind: ItemKind?
   /// The evidence that the item is secret, and the keys that it was computed from.
   var trace: TracedValue?
   /// The item's line in the output of a program; nil for a name from a listing.
   var line: Int?
+
+  var gaps: [Int] = []  // See `InsertedValue`.
+  var flaw: InsertedValue.Flaw?
+
+  package init(number: Int) { self.init(bytes: Array("\(number)".utf8), kind: nil) }
+
+  init(bytes: [UInt8], kind: ItemKind?, trace: TracedValue? = nil, line: Int? = nil) {
+    self.bytes = bytes
+    self.kind = kind
+    self.trace = trace
+    self.line = line
+  }
 
   /// False for a program's line, which may contain a password.
   package func isShown(in session: Session) -> Bool { line == nil || session.settings.showsSecrets }

@@ -30,7 +30,7 @@ extension Loop {
           if earlier.bytes == item.bytes || (reads && writer.reads) { continue }
           let (shown, remedy) =
             switch destination {
-            case .key(let key): (Quoting.quoted(key), remedyForSharedKey(of: item))
+            case .key(let key): (Quoting.quoted(key), Self.remedyForSharedKey(of: item, named: name))
             case .file(let path): ("the file \(Quoting.quoted(path.utf8))", remedyForSharedFile(of: layer))
             }
           throw ShellError.badArguments(
@@ -52,7 +52,7 @@ extension Loop {
       """
   }
 
-  func remedyForSharedKey(of item: Item) -> String {
+  static func remedyForSharedKey(of item: Item, named name: String) -> String {
     let example = item.bytes.first == DirectoryPath.separator ? "/archive$\(name)" : "/archive/$\(name)"
     return "put the item into the key's name, as in \(example); to combine values, use one pipeline without `each`"
   }

@@ -5,24 +5,25 @@ import ShellInput
 import ShellLanguage
 import Synchronization
 
-/// The state that the commands of one `each` share, so that they act as a single command.
+/// The state that the commands of one `each` or `for` share, so that they act as a single command.
 package final class RunningLoop: Sendable {
   @TaskLocal package static var current: RunningLoop?
 
   /// Those of this loop and the outer ones.
   let exclusions: [ListingExclusions]
-  /// True if the loop's command is `source`.
+  /// True if the loop has several commands, as a block or a sourced file has.
   let runsFile: Bool
   private let hasRunCD = Atomic(false)
   private let outer = current
-  private let loop: Loop
+  /// The name of the variable.
+  private let name: String
   private let item = Mutex(Item.placeholder)
   private let claims = Mutex(Claims())
 
-  package init(_ loop: Loop, exclusions own: ListingExclusions?) {
-    self.loop = loop
-    exclusions = (own.map { [$0] } ?? []) + (outer?.exclusions ?? [])
-    runsFile = loop.sample.layers.contains { $0.effects.contains([.runsLines, .readsFiles]) }
+  package init(of name: String, exclusions own: [ListingExclusions], runsFile: Bool) {
+    self.name = name
+    exclusions = own + (outer?.exclusions ?? [])
+    self.runsFile = runsFile
   }
 
   package var hasExclusions: Bool { !exclusions.isEmpty }
@@ -48,7 +49,7 @@ package final class RunningLoop: Sendable {
 
   package func begin(_ item: Item) { self.item.withLock { $0 = item } }
 
-  package var remedyForSharedKey: String { loop.remedyForSharedKey(of: item.withLock { $0 }) }
+  package var remedyForSharedKey: String { Loop.remedyForSharedKey(of: item.withLock { $0 }, named: name) }
 
   /// Records that the current item copies or moves a value there. Returns false if an earlier item has done so. A
   /// sourced file's copies don't count, because it may use one key for one item after the other.

@@ -36,23 +36,32 @@ struct Capture {
     return session.script.skippedSteps.count == skippedCountBefore ? (result, trace) : nil
   }
 
-  /// The output as a variable's value.
+  /// The output as a variable's value. As in Bash, a command whose "no" is wanted has a value too.
   ///
   /// - Parameter isForShell: true if a program's or etcdctl's output loses all its final newlines, as in Bash's `$(…)`.
-  func value(as subject: String, isForShell: Bool = false, _ run: (Console) async throws -> Void) async throws
-    -> InsertedValue?
+  func value(as subject: String, isForShell: Bool = false, wantsNo: Bool, _ run: (Console) async throws -> Void)
+    async throws -> (value: InsertedValue, no: ShellError?)?
   {
-    let remedy = "filter the output, or write it to a file with `> FILE`"
-    guard let (result, trace) = try await output(as: subject, ifTooLarge: remedy, run) else { return nil }
+    var no: ShellError?
+    let captured = try await output(as: subject, ifTooLarge: "filter the output, or write it to a file with `> FILE`") {
+      do {
+        try await run($0)
+      } catch {
+        no = wantsNo ? command.no(in: error) : nil
+        if no == nil { throw error }
+      }
+    }
+    guard let (result, trace) = captured else { return nil }
     var bytes = command.context.isForEtcdctl ? result.output : result.value
     if isForShell, runsPrograms || command.context.isForEtcdctl {
       while bytes.last == UInt8(ascii: "\n") { bytes.removeLast() }
     }
     var value = InsertedValue(bytes, trace: trace.result(bytes))
     if let source = command.words.last, source.bytes == bytes { value.takeFacts(from: source) }
-    if runsPrograms, bytes.trimmed.elementsEqual("null".utf8) { value.hasNull = true }
+    if runsPrograms, bytes.trimmed.elementsEqual("null".utf8) { value.flaw = .null }
+    if command.layers.contains(where: \.listsWithEmptyVariable) { value.flaw = .lostSegment }
     value.revision = result.revision
-    return value
+    return (value, no)
   }
 
   private var runsPrograms: Bool {
@@ -97,10 +106,20 @@ extension Invocation {
 
   /// Runs the inner command, and stores its result in a variable.
   package func storeInner(as name: String) async throws {
-    let value = try await capture.value(as: "the value for \(name)") { try await runInner(on: $0) }
-    guard let value else { return try capture.checkIsParameter(name) }
+    let result = try await capture.value(as: "the value for \(name)", wantsNo: context.wantsAnswer) {
+      try await runInner(on: $0)
+    }
+    guard let (value, no) = result else { return try capture.checkIsParameter(name) }
     try session.changeVariables { try $0.keep(value, as: name) }
+    if let no { throw no }
   }
 
   package func unknownInDryRun(_ subject: String) -> ShellError { capture.unknownInDryRun(subject) }
+}
+
+extension CommandTable.Parsed {
+  /// True for `keys /tenants/$name` without a name, which lists all tenants.
+  fileprivate var listsWithEmptyVariable: Bool {
+    command.listsItems?(flags) == true && words.contains { $0.endsInEmptyVariable(asPrefix: false) }
+  }
 }

@@ -93,8 +93,6 @@ extension Invocation {
 }
 
 extension SystemLine {
-  static let jsonTools: Set = ["jq", "gojq", "jaq", "yq"]
-
   /// True if the first program parses its input as JSON, which `jq -R` doesn't.
   var readsJSON: Bool {
     guard let command = outline.commands.first(where: { !$0.isSubstituted }), Self.jsonTools.contains(command.name)

@@ -142,7 +142,7 @@ extension Invocation {
     // Advise quoting only in scripts, because at the prompt `informOfKey(namedLikePattern:as:)` has already done so.
     let mayBeName = !session.isTypedAtPrompt && word.hasActiveWildcard && word.bytes.contains(UInt8(ascii: "["))
     let remedy = mayBeName ? "if this is a key's name, quote it" : nil
-    return ShellError("no keys match \(word.shown)", remedy: remedy, status: ExitStatus.conditionFailed, at: word)
+    return ShellError("no keys match \(word.shown)", remedy: remedy, status: ExitStatus.conditionFailed, at: word).asNo
   }
 }
 

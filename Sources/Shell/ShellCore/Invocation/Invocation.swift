@@ -4,6 +4,7 @@ import Keyspace
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 import ShellTerminal
 import SystemShell
 
@@ -105,6 +106,9 @@ package struct Invocation: Arguments, Sendable {
       throw await explained(error)
     }
   }
+
+  /// True if the command's own line sends its output elsewhere.
+  package var isRedirected: Bool { redirection?.output != nil || context.streams.output != .unchanged }
 
   /// The text after `|`, unless the line was written for etcdctl.
   var pipeline: SystemLine? {

@@ -18,6 +18,15 @@ package struct PendingWords: Sendable {
   package var isPlaceholderValid = true
 
   package var needed: [Substitution] { order.map { substitutions[$0] } }
+  /// The `$(…)` if it is the whole of the command's last word, or of the value in an assignment.
+  var soleSubstitution: Substitution? {
+    let command = call.first
+    guard let last = command.words.last, case .command(let index)? = command.expansions[command.words.count - 1]?.first
+    else { return nil }
+    let word = command.command?.syntax == .variable ? last.assignment?.value : last
+    return word?.expansions.first?.range == word?.bytes.indices ? substitutions[index] : nil
+  }
+
   /// Also those in a default that isn't used now. Nil if one has an error, so that its effects are not known.
   package var allCommands: [CommandTable.Parsed]? { try? substitutions.map { try $0.line.validCommand() } }
 }
@@ -55,7 +64,7 @@ extension Binder {
     let isKnowable = !name.bytes.contains(UInt8(ascii: "/")) && expander?.variables.values["PATH"] == nil
     if isKnowable, expander?.variables.findsProgram(name.text) == false {
       var error = table.unknownCommand(name)
-      error.cause = "neither etch nor PATH has this command; put ! before a program that the script installs"
+      error.cause = "neither etch nor PATH has this command; put `env` before a program that the script installs"
       record(error)
     }
     var texts: [String] = []
@@ -70,6 +79,7 @@ extension Binder {
       let setting = index < settingCount ? word.assignment : nil
       texts.append(setting.map { $0.name + "=" + SystemLine.quoting($0.value.text) } ?? SystemLine.quoting(text))
     }
+    texts[texts.count - 1] += exchange(&parsed.context.streams, with: Streams()).systemText
     if let output = parsed.redirection?.output {
       if let refusal = output.refusal { throw refusal }
       texts.append(output.kind == .pipe ? "| " + output.line.text : output.line.redirectionText)
@@ -88,7 +98,8 @@ extension CommandTable.Parsed {
   fileprivate func checkCanBeSubstituted(at word: Word) throws(ShellError) {
     if command.name == "pwd" {
       throw .badArguments(
-        "$(pwd) may mean the local directory or that of the keys", remedy: "write $PWD, or `let NAME = pwd`", at: word)
+        "$(pwd) may mean the local directory or that of the keys", remedy: "write $(env pwd), or `let NAME = pwd`",
+        at: word)
     }
     let changesSession = command.place == .session && !command.runsSystemLine && command.syntax != .loop
     if changesSession || !effects.isDisjoint(with: [.connects, .configures]) {

@@ -64,12 +64,16 @@ struct Binder {
       parsed.redirection = try redirection(of: simple, editing: command.syntax == .program ? { $0 } : editing)
       parsed.context.feedsFile = parsed.systemLine?.writesFile == true
     }
+    parsed.context.streams = simple.streams
     if command.syntax == .program { try convertToSystemLine(&parsed) }
     if parsed.command.runsSystemLine, parsed.redirection?.output == nil {
       parsed.words[0].bytes = Array(editing(SystemLine(parsed.words[0].text)).text.utf8)
     }
     if let line = parsed.systemLine, let variables = expander?.variables {
-      let mistake = line.mistake(with: variables, at: simple.redirections.words.last ?? simple.words.last)
+      let word = simple.redirections.words.last ?? simple.words.last
+      let isStrict = statement.position != .line || command.name == "echo"
+      if !statement.isForBash { record(line.mistake(reachingInto: variables, table, isStrict: isStrict, at: word)) }
+      let mistake = line.mistake(with: variables, at: word)
       // In `ls | (each k get $k)`, the misplaced command is the reason why the variable is unset.
       if let mistake { record(simple.problem(.forbidsPrograms) ?? mistake) }
     }
@@ -220,7 +224,10 @@ struct Binder {
         "`put` takes its value from the pipe, so it must have only a key and flags",
         remedy: "end the line with ` | put KEY`, without a value", at: put.words.last)
     }
-    guard source.command.runsSystemLine || source.command.effects == .readsKeys else {
+    if source.command.name == "echo", source.redirection == nil {
+      throw .badArguments("`put` takes a text as its argument", remedy: "write `put KEY VALUE`", at: simple.words[0])
+    }
+    guard source.command.runsSystemLine || source.command.effects == .readsKeys || source.command.name == "echo" else {
       throw .badArguments(
         "`put` cannot store the output of `\(source.command.name)`, but only that of a read or a program",
         remedy: "store the result with `NAME=$(COMMAND)`, and then run `put KEY $NAME`", at: simple.words[0])
@@ -258,7 +265,7 @@ struct Binder {
     in words: inout [Word], at range: Range<Int>, _ expansions: [Int: [Expansion]], of command: Command?
   ) throws(ShellError) {
     guard range.contains(where: { words[$0].mayHaveVariables }), let expander else { return }
-    let isTrusted = !statement.mayBeGenerated || command?.syntax == .variable
+    let isTrusted = !statement.mayBeGenerated || command?.syntax == .variable || command?.isTest == true
     for index in range where words[index].mayHaveVariables {
       // A transaction's here-document is expanded later, word by word, so that a variable's value cannot add a word.
       if words[index].origin == .hereDocument, command?.syntax == .requests { continue }
@@ -318,7 +325,7 @@ extension ShellError {
 
   fileprivate static func expansionInGeneratedLine(at word: Word) -> ShellError {
     .badArguments(
-      "in a pipe or after -c, $(…), $((…)) and ${NAME:-…} work only in assignments",
+      "in a pipe or after -c, $(…), $((…)) and ${NAME:-…} work only in assignments, tests and blocks",
       cause: "the line may have been generated, and its data must not run",
       remedy: "assign a variable first, as in `day=$(date +%F)`, or use -f FILE; to store such text, use single quotes",
       at: word)

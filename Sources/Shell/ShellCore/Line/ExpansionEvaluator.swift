@@ -54,7 +54,7 @@ struct ExpansionEvaluator {
       return .placeholder
     case .arithmetic(let steps): return try compute(steps)
     case .parameter(let name, let modifier, let operand, let trees):
-      let value = variables.value(of: name)
+      let value = variables.hasFailed(name) ? try self.value(of: name) : variables.value(of: name)
       switch modifier {
       case .defaultIfEmpty, .defaultIfUnset:
         if let value, modifier == .defaultIfUnset || !value.bytes.isEmpty { return value }
@@ -103,7 +103,11 @@ struct ExpansionEvaluator {
         remedy: "for its last name, write $(basename \"$\(name)\")", at: word)
     }
     var value = InsertedValue(rest, trace: whole.trace?.part(rest))
-    value.hasNull = whole.hasNull && rest.contains("null".utf8)
+    if whole.flaw != .null || rest.contains("null".utf8) { value.flaw = whole.flaw }
+    // `/t/$name` without a name becomes `/t`, as if only the name had lost its own slash.
+    if isSuffix, count == 1, whole.bytes.last == DirectoryPath.separator, whole.gaps.last == whole.bytes.count {
+      value.flaw = .lostSegment
+    }
     let start = isSuffix ? 0 : count
     value.gaps = whole.gaps.map { $0 - start }.filter { (0...rest.count).contains($0) }
     guard let kind = whole.item else { return value }

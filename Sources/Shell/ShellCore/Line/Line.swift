@@ -90,6 +90,17 @@ package struct Line: Sendable {
     return line
   }
 
+  /// The same line, as one on whose "no" the script branches.
+  package var asked: Line {
+    var line = self
+    line.command = command.map { parsed in
+      var parsed = parsed
+      parsed.context.wantsAnswer = true
+      return parsed
+    }
+    return line
+  }
+
   /// The command to run. Throws if the line must not run.
   package func validCommand() throws(ShellError) -> CommandTable.Parsed {
     if let mistake { throw mistake }

@@ -1,3 +1,5 @@
+import ShellSyntax
+
 /// The facts about a line that its words don't show. They belong to the line and not to the session's settings, because
 /// a background job outlives its line.
 package struct LineContext: Sendable {
@@ -14,6 +16,10 @@ package struct LineContext: Sendable {
   var feedsLoop = false
   /// True if the line sends the command's output to a file, directly or through programs.
   var feedsFile = false
+
+  /// True if the script branches on the command's "no". A command such as `diff` then fails for it.
+  package var wantsAnswer = false
+  package internal(set) var streams = Streams()
 
   package var isForEtcdctl: Bool { syntax == .etcdctlInBash }
 

@@ -50,7 +50,8 @@ struct OutputPipe: Sendable {
   func run(_ invoke: @escaping @Sendable (Console?) async throws -> Void) async throws {
     let variables = try session.programVariables(for: line)
     let check = PipelineCheck(
-      line, inBash: SystemLine.runsInBash, isStored: output?.result != nil, isFed: kind == .pipe)
+      line, inBash: SystemLine.runsInBash, isStored: output?.result != nil, isFed: kind == .pipe,
+      isCondition: context.wantsAnswer)
     defer { check?.removeFiles() }
     session.console.flush()
     session.console.lendTerminal()
@@ -158,15 +159,16 @@ struct OutputPipe: Sendable {
   private func checkStatus(of program: any OutputReceiver) async throws {
     let status = await program.status
     guard status != ExitStatus.success else { return }
+    if context.wantsAnswer, kind == .pipe, line.isNo(status) {
+      throw ShellError("exit status \(status)", status: status, at: sign).asNo
+    }
     // For input that isn't JSON, jq exits with 2, 4 or 5, depending on its version.
     if printsText, !context.isForEtcdctl, [2, 4, 5].contains(status), line.readsJSON {
       throw ShellError(
         "exit status \(status)", cause: "the command's output is text, and not JSON",
         remedy: "add `-w ndjson` before the |", status: status, at: sign)
     }
-    if status == 1, RunningLoop.current?.runsFile == false, let last = line.commands.last,
-      last.isPredicate || SystemLine.jsonTools.contains(last.decidingName)
-    {
+    if status == 1, RunningLoop.current?.runsFile == false, let last = line.commands.last, last.answersWithOne {
       // After `|| true`, put would fail on the empty output.
       let remedy =
         context.feedsPut

@@ -3,6 +3,7 @@ import Platform
 import ShellFlags
 import ShellInput
 import ShellLanguage
+import ShellOutput
 import ShellSyntax
 import ShellTerminal
 import Synchronization
@@ -59,7 +60,9 @@ package final class Redirection: Sendable {
     let line = target.line
     let name = isPipe ? "the external program" : "the output file"
     // Any program but a known check, as in `get KEY | kubectl apply -f -`, may be the job itself.
-    let isNeeded = output?.result != nil || (isPipe && line.outline.commands.allSatisfy(\.onlyChecks))
+    let isNeeded =
+      output?.result != nil
+      || (isPipe && (parsed.context.wantsAnswer || line.outline.commands.allSatisfy(\.onlyChecks)))
     if try HeldWrites(session: session).skips(line, named: name, isCaptured: isNeeded) {
       // The dry run skips the redirection, but still runs the command, because its failure would stop the script.
       try await invoke(Console(sink: DiscardedOutput(errors: session.console), to: .redirection()))
@@ -70,7 +73,10 @@ package final class Redirection: Sendable {
     } else {
       do {
         try await OutputPipe(from: parsed, to: target, in: session, printingOn: output).run(invoke)
-      } catch  where session.settings.writes.isDryRun && session.script.skippedSteps.count > 0 {
+      } catch
+        where session.settings.writes.isDryRun && session.script.skippedSteps.count > 0
+        && !(parsed.context.wantsAnswer && parsed.no(in: error) != nil)
+      {
         session.script.skippedSteps.isResultUnknown = true  // The check may be about what a skipped step does.
         throw error
       }
@@ -131,5 +137,15 @@ struct DiscardedOutput: Console.Sink {
 
   func write(_ bytes: [UInt8], toErrors: Bool) {
     if toErrors { errors.writeError(String(decoding: bytes, as: UTF8.self)) }
+  }
+}
+
+/// Prints a command's results and errors as errors, for `>&2`.
+struct ErrorOutput: Console.Sink {
+  let errors: Console
+
+  func write(_ bytes: [UInt8], toErrors: Bool) {
+    let text = String(decoding: bytes, as: UTF8.self)
+    errors.writeError(errors.isErrorTerminal && !toErrors ? text.escapingControls : text)
   }
 }

@@ -57,6 +57,37 @@ extension SystemLine {
       remedy: "write \"$\(name)\" in double quotes", at: word)
   }
 
+  /// The error for a command that is meant to act on the script, which the system shell can't reach.
+  ///
+  /// - Parameter isStrict: true in a block and after `echo`, where the text is unlikely to be a small script of its own.
+  func mistake(reachingInto variables: Variables, _ table: CommandTable, isStrict: Bool, at word: Word?) -> ShellError?
+  {
+    func refusal(_ subject: String, remedy: String = "write `if PIPELINE; then …; fi`") -> ShellError {
+      .badArguments(
+        "\(subject) would run in the system shell, which cannot reach the script",
+        cause: "everything after !, | or > goes to that shell", remedy: remedy, at: word)
+    }
+    for command in outline.commands {
+      let name = command.name
+      if command.isSubstituted, table.beginsCommand(name), !variables.findsProgramOrBuiltin(name),
+        command.call.first?.bareWord == name
+      {
+        return refusal("etch's `\(name)`", remedy: "assign the result to a variable first, as in `x=$(\(name) …)`")
+      }
+      if command.isInSubshell || command.isInLoop { continue }
+      let status = command.call.dropFirst().first?.text ?? (command.separator == "&&" ? "0" : "")
+      let maySucceed = status == "0" || (isStrict && Int(status) == nil && command.separator != "||")
+      if name == "break" || name == "continue" || (name == "exit" && maySucceed) { return refusal("`\(name)`") }
+      guard command.call.isEmpty, futileCommand == nil,
+        let assigned = command.words.compactMap(\.assignedName).first(where: {
+          variables.isAssigned($0) || (isStrict && !requiredNames.contains($0))
+        })
+      else { continue }
+      return refusal("the assignment to \(assigned)")
+    }
+    return nil
+  }
+
   /// The names of the plain `$NAME`s that neither etch, the environment, the system shell nor the line itself sets.
   func unsetNames(_ variables: Variables) -> [String] {
     // These builtins may set any variable.

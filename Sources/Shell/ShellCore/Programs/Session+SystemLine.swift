@@ -38,7 +38,7 @@ extension Session {
 
   /// Runs a line in the system shell, printing on `output` if there is one, and returns its exit status.
   package func run(
-    _ line: SystemLine, _ arguments: [String] = [], printingOn output: Console? = nil
+    _ line: SystemLine, _ arguments: [String] = [], printingOn output: Console? = nil, isCondition: Bool = false
   ) async throws(ShellError) -> Int32 {
     // Each line gets a new shell, so in a script etch itself must track `PROGRAM &` for a later `wait`.
     if conventions.stopsOnJobFailure, output == nil, line.isWait || line.outline.isBackground {
@@ -46,7 +46,8 @@ extension Session {
       return ExitStatus.success
     }
     let variables = try programVariables(for: line)
-    let check = PipelineCheck(line, inBash: SystemLine.runsInBash, isStored: output?.result != nil)
+    let check = PipelineCheck(
+      line, inBash: SystemLine.runsInBash, isStored: output?.result != nil, isCondition: isCondition)
     defer { check?.removeFiles() }
     console.lendTerminal()
     defer { console.takeTerminalBack() }
@@ -84,7 +85,8 @@ extension PipelineCheck {
     guard result.value.isEmpty else { return }
     throw ShellError(
       "the pipeline's output is empty, because \(name) exited with status 1",
-      remedy: "to accept an empty result, write (PROGRAM || true)")
+      remedy: "to accept an empty result, write (PROGRAM || true)"
+    ).asNo
   }
 }
 

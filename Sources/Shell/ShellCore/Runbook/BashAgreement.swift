@@ -35,7 +35,13 @@ struct BashAgreement {
   func check(_ line: Line) throws(Difference) {
     let parsed = try? line.command.get().layers.last
     let usesEtchSyntax = parsed?.hasUnquotedComparison == true && line.call.hasOnlyArguments
-    let words = usesEtchSyntax ? line.statement.words : line.statement.commandWords
+    var statement = line.statement
+    statement.words = statement.words.joiningNullDevices()
+    let hasStreams = !line.call.innermost.first.streams.isEmpty
+    if hasStreams {
+      statement.words.removeAll { $0.isBare && $0.text.wholeMatch(of: /[12&]?>(\/dev\/null|&[12])/) != nil }
+    }
+    let words = usesEtchSyntax ? statement.words : statement.commandWords
     for word in words where !word.isPlainLiteral {
       if word.origin == .hereDocument {
         try check(hereDocument: word, of: parsed)
@@ -48,7 +54,7 @@ struct BashAgreement {
         try check(word, of: parsed)
       }
     }
-    if !usesEtchSyntax { try checkTail(of: line.statement) }
+    if !usesEtchSyntax { try checkTail(of: statement) }
   }
 
   private func checkTail(of statement: Statement) throws(Difference) {

@@ -40,7 +40,6 @@ extension Runbook {
   ///
   /// - Returns: false for an `export` line, which the check has already applied, so that nothing is left to run.
   package mutating func admit(_ line: Line, of kind: LineKind) async throws -> Bool {
-    defer { recordBlock(openedBy: line) }
     if mayBePassword(line, of: kind) {
       throw ShellError(
         "this line is not a command; it is not shown, because it may be a password",
@@ -49,7 +48,8 @@ extension Runbook {
           : "use `help` to list the commands",
         at: line.statement.words.first)
     }
-    mayPrecedePassword = line.mayPrecedePassword
+    // A password that looks like an assignment may be given twice.
+    mayPrecedePassword = line.mayPrecedePassword || (mayPrecedePassword && line.statement.words[0].isAssignment)
     try await check(line, of: kind)
     switch kind {
     case .own, .prefixed, .compound:
@@ -121,21 +121,12 @@ extension Runbook {
     return "in a script, `etch get` passes on only the value, without the key"
   }
 
-  /// Sets ``mayBeInBlock`` if a refused line, such as `if …; then` or `… || exit`, makes later lines conditional.
-  package mutating func recordBlock(openedBy line: Line) {
-    guard case .failure = line.command, let last = line.statement.words.last, last.endsBare else { return }
-    let opensBlock =
-      ["then", "do", "in"].contains(last.text) || [.and, .or].contains(Separator(last)?.kind)
-      || last.bytes.last == UInt8(ascii: "{")
-    if opensBlock || line.statement.words.contains(where: { $0.isKeyword("exit") }) { mayBeInBlock = true }
-  }
-
   /// The error of a line such as `rm -rf work`, whose own remedy would lead to keys although it may be about local files.
   private func errorWithSystemMeaning(of line: Line) -> ShellError? {
     guard var error = line.usageError, line.mistake == nil, !line.failsForAnyValues(with: error) else { return nil }
     let words = Array(line.statement.words.drop { $0.text == "time" })
     guard let name = words.first?.text else { return nil }
-    if name == "set", words.dropFirst().first?.looksLikeFlag == true {  // As in `set -euo pipefail`.
+    if name == "set", words.dropFirst().first?.looksLikeFlag == true {  // As in `set -x`.
       return CommandSpelling.advice(for: words).map(error.advising)
     }
     let mayMeanProgram =
@@ -159,8 +150,7 @@ extension Runbook {
       let parsed = try? line.command.get()
     else { return nil }
     if Self.sharedCommands.contains(name) {
-      let hasEchoOption = ["-n", "-e", "-E", "-ne", "-en"].contains(parsed.words.first?.text)
-      if !hasEchoOption, line.mistake == nil, (try? agreement.check(line)) != nil { return nil }
+      if line.mistake == nil, (try? agreement.check(line)) != nil { return nil }
     } else if parsed.command.runsSystemLine {
       // Only `! COMMAND` with a space needs the note, because in Bash that negates the exit status.
       guard parsed.words.first?.text.hasPrefix(" ") == true else { return nil }

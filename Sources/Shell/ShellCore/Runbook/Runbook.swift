@@ -4,7 +4,7 @@ import ShellSyntax
 
 /// Checks lines that were pasted from a shell script, such as `etcdctl put /a 1`, and reports differences from Bash.
 package struct Runbook: Sendable {
-  let session: Session
+  private(set) var session: Session
   /// The session with whose cluster and user the lines must agree; nil if the connection is not known yet.
   package var connected: Session?
   /// The script that the lines come from; nil at the prompt.
@@ -16,8 +16,6 @@ package struct Runbook: Sendable {
   /// The same for a line that changes keys, which is an error.
   var pendingRefusal: ShellError?
   var hasShownNote = false
-  /// True after a refused line such as `if …; then`. With `--keep-going`, its body must not run unconditionally.
-  var mayBeInBlock = false
   /// True after a line such as `user add NAME`, which people follow with the password.
   package var mayPrecedePassword = false
 
@@ -30,6 +28,13 @@ package struct Runbook: Sendable {
     self.session = session
     self.script = script
     connected = session
+  }
+
+  /// A copy for checking the next lines in another session.
+  package func continued(in other: Session) -> Runbook {
+    var runbook = self
+    runbook.session = other
+    return runbook
   }
 
   /// Throws if the line must not run. For an `export` line, also records its variables.
@@ -82,9 +87,6 @@ package struct Runbook: Sendable {
       throw ShellError(
         "the command was not run, because --\(flag.name) applies only when etch starts",
         remedy: "run the command outside etch, or put ! before it")
-    }
-    if mayBeInBlock, let first = line.statement.words.first {
-      throw BashAgreement.Difference(syntax: "the condition, loop or function above this line", word: first)
     }
     for word in pasted.removedWords { try BashAgreement.checkIsOneWord(word) }
     try agreement.check(line)

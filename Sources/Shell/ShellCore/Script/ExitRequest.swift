@@ -25,4 +25,7 @@ package struct ExitAfterReport: Error {
   }
 
   package init(status: Int32, message: String) { self.init(status: status, summary: ShellError(message)) }
+
+  /// A command's "no", which its output has already shown.
+  package init(status: Int32, no message: String) { self.init(status: status, summary: ShellError(message).asNo) }
 }

@@ -79,6 +79,20 @@ package struct HeldWrites {
     if settings.format == .ndjson || settings.format == .json { console.write(fields.jsonLine) }
   }
 
+  /// Tells the user that a dry run skips a loop that only waits.
+  package func skipWaitingLoop() {
+    script.skippedSteps.addWait()
+    reportSkipped("the loop, which only waits")
+  }
+
+  /// The error for a dry run that can't tell which way a condition or a loop goes. The dry run then has no result.
+  package func unknownCourse(_ subject: String, remedy: String? = nil, at word: Word?) -> ShellError {
+    script.skippedSteps.isResultUnknown = true
+    return ShellError(
+      "the dry run cannot know \(subject), because it skipped a step", remedy: remedy, status: ExitStatus.unsupported,
+      at: word)
+  }
+
   private func reportSkipped(_ step: String) {
     let place = script[\.place].map { "\($0.name):\($0.line): " } ?? ""
     console.writeErrorLine("\(place)the dry run skips \(step)")

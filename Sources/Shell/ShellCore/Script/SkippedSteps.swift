@@ -26,6 +26,8 @@ package struct SkippedSteps: Sendable {
     hasPrograms = hasPrograms || parsed.effects.contains(.runsPrograms)
   }
 
+  mutating func addWait() { count += 1 }
+
   mutating func add(_ line: SystemLine, _ variables: Variables) {
     count += 1
     recordEffects(of: line, variables)

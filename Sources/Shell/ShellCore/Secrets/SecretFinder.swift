@@ -244,6 +244,10 @@ package struct SecretFinder {
   private func secrets(in items: ArraySlice<Item>, of command: Command, before rest: ArraySlice<Item>) -> [Secret] {
     let operands = arguments(in: items, of: command)
     if command.runsSystemLine { return items.filter { holdsSecret(inSystemLine: $0) }.flatMap { $0.secret() } }
+    if command.isTest, !showsValues, items.contains(where: namesSecret) {  // `[ "$password" = x ]`
+      let operands = items.filter { !["=", "==", "!=", "]", "!"].contains($0.text) && !$0.word.looksLikeFlag }
+      return operands.filter { !$0.word.isVariable }.flatMap { $0.secret() }
+    }
     if command.syntax == .literal {
       // `echo x > /db/password`, `echo x | etcdctl user add joe --interactive=false`
       let isPassword = rest.contains {
@@ -292,6 +296,11 @@ package struct SecretFinder {
     }
     if command.syntax == .requests || command.syntax == .comparisons { return found + secretValues(among: operands) }
     return found + secretValues(in: items, operands: operands, of: command)
+  }
+
+  private func namesSecret(_ item: Item) -> Bool {
+    item.word.hasSecretVariable || Secrets.isSecretName(item.word.bytes)
+      || item.word.references.contains { variables.value(of: $0.name)?.trace?.isSecret == true }
   }
 
   /// Searches an external program's command line, which may itself run etcdctl: `sudo etcdctl user add joe x`.

@@ -17,7 +17,7 @@ extension Session {
     let redirections = isDefinition ? Statement(words: words).redirections : part.command.redirections
     let programStart = words.count - (redirections.output?.words.count ?? 0)
     var shown = words.enumerated().map { index, word in
-      if word.isVariable, index < programStart { return word.text }
+      if word.isVariable || word.isKeyword("["), index < programStart { return word.text }
       if words[0].text == "export", word.isClientVariable, let name = word.assignment?.name {
         return "\(name)=\(Secrets.mask)"
       }

@@ -151,10 +151,8 @@ package struct Guards {
     guard hasVariables || !parsed.flags.isEmpty || !viewpoint.directory.isEmpty else { return }
     if mayWrite { try checkRange(of: parsed) }
     if mayWrite, parsed.command.listsItems != nil { try checkSearch(of: parsed) }
-    if hasVariables {
-      try checkListedNames(in: parsed)
-      try checkInsertedValues(in: parsed, mayWrite: mayWrite)
-    }
+    if hasVariables { try checkListedNames(in: parsed) }
+    try checkInsertedValues(in: parsed, mayWrite: mayWrite)
     let command = parsed.command
     var words = parsed.words.indices.filter { index in
       guard parsed.words[index].hasEmptyVariableAsSegment else { return false }
@@ -167,28 +165,6 @@ package struct Guards {
       let isOnlyAtStart = word.valueParts.allSatisfy { !$0.isEmpty || $0.lowerBound == 0 }
       if !isOnlyAtStart, mayWrite || command.name == "cd" { throw error }
       try session.notePossibleMistake(Warning(error.message, remedy: error.remedy, at: word))
-    }
-  }
-
-  /// Throws if a value is a pipeline's `null`, or is a flag that would become the end of a range.
-  private func checkInsertedValues(in parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
-    for index in parsed.words.indices where parsed.words[index].origin != .bare {
-      let word = parsed.words[index]
-      let isLikeFlag = word.origin == .variable && word.bytes.first == UInt8(ascii: "-")
-      guard isLikeFlag || word.hasNull else { continue }
-      let parameter = parsed.command.parameter(at: index)
-      let isValue = parameter.kind == .value && word.bytes.trimmed.elementsEqual("null".utf8)
-      if mayWrite, word.hasNull, isValue || parameter.isKey || parameter.kind == .directory {
-        throw .badArguments(
-          "a pipeline's output is null, so nothing was written",
-          remedy: "check the field's name; if you mean null, write it without the variable", at: word)
-      }
-      guard isLikeFlag, index == 1, parameter.isKey, parameter.isOptional, !parameter.isRepeated,
-        word.quotedSource?.first != UInt8(ascii: "\"")
-      else { continue }
-      throw .badArguments(
-        "a variable is never a flag, so this one would be the end of a range",
-        remedy: "write the flag literally; for a key that begins with -, put the variable in double quotes", at: word)
     }
   }
 

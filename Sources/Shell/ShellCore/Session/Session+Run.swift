@@ -65,12 +65,42 @@ extension Session {
     }
     if position.settings.writes.isDryRun, try HeldWrites(session: self).skips(parsed, isCaptured: isCaptured) { return }
     if effects.contains(.runsPrograms) { try await jobs.checkLocks(on: position.etcd) }
-    guard let redirection = parsed.redirection else {
+    if parsed.redirection == nil, parsed.context.streams.isEmpty {
       return try await invoke(parsed, effects, at: position, on: output)
     }
-    try await redirection.run(parsed, in: self, on: output) { [self, position] console in
-      try await invoke(parsed, effects, at: position, on: console)
+    try await runRedirected(parsed, effects, at: position, on: output)
+  }
+
+  private func runRedirected(
+    _ parsed: CommandTable.Parsed, _ effects: Effects, at position: Position, on output: Console?
+  ) async throws {
+    var command = parsed
+    // Before a pipe, the command behaves as it always does, and the program gives the answer.
+    if parsed.redirection?.output?.kind == .pipe { command.context.wantsAnswer = false }
+    let streams = parsed.context.streams
+    let run: @Sendable (Console?) async throws -> Void = { [self, command] output in
+      let sink: (any Console.Sink)? =
+        switch streams.output {
+        case .unchanged: nil
+        case .discarded: DiscardedOutput(errors: console)
+        case .toErrors: ErrorOutput(errors: console)
+        }
+      let diverted = sink.map { Console(sink: $0, to: .redirection()) }
+      defer { diverted?.flush() }
+      // A person needs the facts that come with a question.
+      let hidesErrors = streams.discardsErrors && !isTypedAtPrompt
+      do {
+        try await Console.hidingErrors(if: hidesErrors) {
+          try await invoke(command, effects, at: position, on: diverted ?? output)
+        }
+      } catch let failure as ExitAfterReport where hidesErrors {
+        var error = failure.summary
+        error.status = failure.status
+        throw error
+      }
     }
+    guard let redirection = parsed.redirection else { return try await run(output) }
+    try await redirection.run(parsed, in: self, on: output, invoke: run)
   }
 
   /// Runs a command that has passed the guards, with its pager and timeout, and records its writes for `undo`.
@@ -115,7 +145,7 @@ extension Session {
         }
       }
     } catch {
-      failure = error
+      failure = parsed.marking(error)
     }
     let elapsed = start?.duration(to: .now)
 
@@ -193,6 +223,7 @@ extension Invocation {
       inner.isBackground = false  // The & belongs to the wrapper.
     }
     inner.context.syntax = context.syntax
+    inner.context.wantsAnswer = context.wantsAnswer && (command.syntax == .assignment || command.name == "time")
     try await session.run(inner, on: output ?? divertedOutput)
   }
 }

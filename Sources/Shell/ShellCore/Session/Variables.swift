@@ -23,7 +23,7 @@ package struct Variables: Sendable {
   /// The variables that hold an item of `each`.
   private(set) var items: [String: ItemKind] = [:]
   private var gaps: [String: [Int]] = [:]  // See `InsertedValue`.
-  private var nulls: Set<String> = []
+  private var flaws: [String: InsertedValue.Flaw] = [:]
   /// The names whose assignment has failed. The environment must not stand in for them.
   private var failed: Set<String> = []
   /// The values that a script has given to the environment's ETCDCTL_ variables.
@@ -55,18 +55,26 @@ package struct Variables: Sendable {
   /// Sets a variable to a command's result, which also outdates an earlier result's revision.
   package mutating func keep(_ result: InsertedValue, as name: String) throws(ShellError) {
     try assign(result, to: name)
-    if result.revision == nil { set("\(name)_revision", to: nil) }
+    if result.revision == nil { forgetRevision(of: name) }
   }
 
+  mutating func forgetRevision(of name: String) { set("\(name)_revision", to: nil) }
+
+  /// True if the variable has no value because its line has failed, so that no default may stand in for it.
+  func hasFailed(_ name: String) -> Bool { values[name] == nil && failed.contains(name) }
+
   /// - Parameter value: nil if it is not known.
-  mutating func export(_ value: [UInt8]?, as name: String) {
+  package mutating func export(_ value: [UInt8]?, as name: String) {
     exported[name] = value
     if value == nil { failed.insert(name) } else { failed.remove(name) }
   }
 
-  /// Sets the variable of `each`.
+  /// Sets the variable of a loop.
   package mutating func bind(_ name: String, to item: Item) {
-    set(name, to: InsertedValue(item.bytes, trace: item.trace, item: item.kind))
+    var value = InsertedValue(item.bytes, trace: item.trace, item: item.kind)
+    value.gaps = item.gaps
+    value.flaw = item.flaw
+    set(name, to: value)
   }
 
   /// Gives a variable the state that it had in `earlier`, where it may not have existed.
@@ -78,7 +86,7 @@ package struct Variables: Sendable {
   /// Unsets a variable whose assignment has failed, so that later lines can't use an old value.
   mutating func remove(_ name: String) {
     set(name, to: nil)
-    set("\(name)_revision", to: nil)
+    forgetRevision(of: name)
     failed.insert(name)
   }
 
@@ -88,7 +96,7 @@ package struct Variables: Sendable {
     traced[name] = value.flatMap { Self.trace(of: $0, in: name) }
     items[name] = value?.item
     gaps[name] = value?.gaps.isEmpty == false ? value?.gaps : nil
-    if value?.hasNull == true { nulls.insert(name) } else { nulls.remove(name) }
+    flaws[name] = value?.flaw
     parameters.remove(name)
   }
 
@@ -108,7 +116,7 @@ package struct Variables: Sendable {
     guard let bytes = values[name] else { return readingEnvironment ? environmentValue(of: name) : nil }
     var value = InsertedValue(bytes, trace: traced[name], item: items[name])
     if !gaps.isEmpty { value.gaps = gaps[name] ?? [] }
-    value.hasNull = nulls.contains(name)
+    if !flaws.isEmpty { value.flaw = flaws[name] }
     return value
   }
 
@@ -120,6 +128,9 @@ package struct Variables: Sendable {
     value.trace = traced[name] ?? Self.trace(of: value, in: name)
     return value
   }
+
+  /// True if a line of the script has set the variable.
+  func isAssigned(_ name: String) -> Bool { values[name] != nil && !parameters.contains(name) }
 
   /// Hides the variable from now on, because it has been written to a key with a secret name.
   mutating func hide(_ name: String) {
@@ -191,7 +202,7 @@ package struct Variables: Sendable {
 
   /// True if the system shell knows the name of one of etch's commands too.
   package func findsProgramOrBuiltin(_ name: String) -> Bool {
-    let others = ["!", "echo", "exit", "fg", "help", "history", "jobs", "pwd", "time"]
+    let others = ["!", "echo", "exit", "fg", "help", "history", "jobs", "pwd", "time", "true", "false", "test", "["]
     return SystemLine.stateBuiltins.contains(name) || others.contains(name) || findsProgram(name)
   }
 
@@ -229,6 +240,6 @@ extension InsertedValue {
       offset == 0 || offset >= bytes.count || bytes[offset - 1] == DirectoryPath.separator
     }
     gaps = bytes.isEmpty ? [] : Set(offsets.map { min($0, word.bytes.count) }).sorted()
-    hasNull = word.hasNull
+    flaw = word.flaw
   }
 }

@@ -12,6 +12,8 @@ package final class Command: Sendable {
   package let aliases: [String]
   package let group: Group
   package let summary: String
+  /// Nil if the command can't be a condition.
+  let no: No?
   package let parameters: [Parameter]
   package let flags: [Flag]
   /// Internal flags into which the prompt translates other tools' flags. Help omits them, and scripts reject them.
@@ -90,7 +92,7 @@ package final class Command: Sendable {
   }
 
   package init(
-    _ name: String, aliases: [String] = [], group: Group, summary: String, parameters: [Parameter] = [],
+    _ name: String, aliases: [String] = [], group: Group, summary: String, no: No? = nil, parameters: [Parameter] = [],
     flags: [any CommandFlag] = [], promptFlags: [any CommandFlag] = [], details: String = "", examples: [String] = [],
     effects: Effects = [],
     except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil, output: CommandOutput.Kind = .any,
@@ -114,6 +116,7 @@ package final class Command: Sendable {
     self.aliases = aliases
     self.group = group
     self.summary = summary
+    self.no = no
     self.parameters = parameters
     let ownFlags = flags.map(\.flag) + (loss == nil ? [] : [Confirmation.yes.flag])
     self.flags = ownFlags.completed(for: parameters, effects)
@@ -146,6 +149,8 @@ package final class Command: Sendable {
 
   /// False for commands that work on files, or on the session itself.
   package var needsNode: Bool { group != .session && place != .offline }
+
+  var isTest: Bool { name == "[" || name == "test" }
 
   /// True if the command runs another command, as `time` and `let` do.
   var wraps: Bool { syntax == .wrapper || syntax == .assignment || syntax == .loop }

@@ -15,7 +15,7 @@ package protocol CommandOptions: SendableMetatype {
 extension Command {
   /// A command whose body gets its arguments as options.
   package convenience init<Options: CommandOptions>(
-    _ name: String, aliases: [String] = [], group: Group, summary: String, parameters: [Parameter] = [],
+    _ name: String, aliases: [String] = [], group: Group, summary: String, no: No? = nil, parameters: [Parameter] = [],
     flags: [any CommandFlag] = [], promptFlags: [any CommandFlag] = [], details: String = "", examples: [String] = [],
     effects: Effects = [], except exceptions: (@Sendable (CommandTable.Parsed) -> Effects)? = nil,
     output: CommandOutput.Kind = .any, place: Place = .anywhere, syntax: ArgumentSyntax = .usual,
@@ -25,7 +25,7 @@ extension Command {
     options: Options.Type, run body: @escaping @Sendable (Options, Invocation) async throws -> Void
   ) {
     self.init(
-      name, aliases: aliases, group: group, summary: summary, parameters: parameters, flags: flags,
+      name, aliases: aliases, group: group, summary: summary, no: no, parameters: parameters, flags: flags,
       promptFlags: promptFlags, details: details, examples: examples, effects: effects, except: exceptions,
       output: output, place: place, syntax: syntax, runsInBackground: runsInBackground, arityMessage: arityMessage,
       plainWrite: plainWrite, listsItems: listsItems, optionsType: options, asking: loss

@@ -4,7 +4,7 @@ import ShellLanguage
 extension Command {
   /// `NAME=VALUE`, whose words are the name and the value.
   static let variable = Command(
-    "an assignment", group: .session, summary: "Sets a variable",
+    "NAME=VALUE", group: .session, summary: "Sets a variable",
     parameters: [Parameter("name", .text), Parameter("value", .text)], place: .session, syntax: .variable
   ) { invocation in
     let words = invocation.words

@@ -103,7 +103,10 @@ struct PromptInterpreter: Sendable {
     if case .export = command.kind {
       try await runbook.check(command.line, of: command.kind)
     } else if words.first?.text == "unset" {
-      for word in words.dropFirst() { session.script.exported[word.text] = nil }
+      for word in words.dropFirst() {
+        session.script.exported[word.text] = nil
+        session.changeVariables { $0.export(nil, as: word.text) }
+      }
     } else {
       return false
     }

@@ -8,7 +8,6 @@ enum MisreadCommand {
   static func correction(of statement: Statement) -> Correction? {
     guard let name = statement.words.first?.text.lowercased() else { return nil }
     let arguments = Array(statement.commandWords.dropFirst())
-    if name == "echo" { return correction(ofEcho: arguments, in: statement) }
     if name == "du", arguments.map(\.text) == ["-h"] {
       return (.command, statement.replacingCommand(with: [Word(name)]), "this command does not take -h in etch")
     }
@@ -32,23 +31,6 @@ enum MisreadCommand {
       return (put(word.part(0..<equals), word.part(equals + 1..<word.bytes.count)), ExtraArguments.equalsSignReason)
     default: return nil
     }
-  }
-
-  /// Turns `echo VALUE > KEY` and `echo VALUE | put KEY` into `put`. etch's `echo` would just print the operator.
-  private static func correction(ofEcho arguments: [Word], in statement: Statement) -> Correction? {
-    guard statement.redirections.input == nil, let output = statement.redirections.output else { return nil }
-    let reason = "`put` writes a key; to write a file instead, use `!echo …`"
-    var target = output.words
-    switch output.kind {
-    case .write: break
-    case .pipe: guard target.popFirst()?.text == "put" else { return nil }
-    case .append:
-      return (.advice("use `edit KEY` to add to a value, or `!echo …` to append to a file"), statement, reason)
-    case .read: return nil
-    }
-    guard target.count == 1, let key = target.first, let value = Word(joining: arguments.drop { $0.isKeyword("-n") })
-    else { return nil }
-    return (.command, Statement(words: put(key, value)), reason)
   }
 
   private static func put(_ key: Word, _ value: Word) -> [Word] {

@@ -46,7 +46,9 @@ extension Parser {
     do throws(ShellError) {
       statement = try Tokenizer.firstStatement(in: source, at: place, rule: systemLineRule) ?? statement
       if !isTyped { for index in statement.words.indices { statement.words[index].move(to: origin) } }
-      call = parse(statement.words, Context(depth: context.depth + 1, expansionDepth: context.expansionDepth))
+      call = parse(
+        statement.words,
+        Context(depth: context.depth + 1, expansionDepth: context.expansionDepth, position: context.position))
     } catch {
       statement.words = [Word](roughlySplitting: String(decoding: source, as: UTF8.self))
       call = .unreadable(statement.words, because: error)
@@ -100,7 +102,7 @@ private struct Split {
 
 extension Word {
   /// An empty word at the end of a text that begins where this word does.
-  fileprivate func place(after text: ArraySlice<UInt8>) -> Word {
+  func place(after text: ArraySlice<UInt8>) -> Word {
     let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     let lastCount = lines[lines.count - 1].count
     var place = Word([], line: line + lines.count - 1, column: (lines.count == 1 ? column : 1) + lastCount)

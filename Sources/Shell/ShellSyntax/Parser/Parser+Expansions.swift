@@ -31,6 +31,7 @@ extension Parser {
   {
     var context = outer
     context.expansionDepth += 1
+    if word.isFromAlias { context.isInAlias = true }
     var trees: [Expansion] = []
     for place in word.expansions {
       let text = word.bytes[place.range]
@@ -64,7 +65,17 @@ extension Parser {
         remedy: "to keep the text as typed, use single quotes", at: start)
     }
     let context = Context(depth: outer.depth + 1, expansionDepth: outer.expansionDepth)
-    return Substitution(statement: statement, call: parse(statement.words, context))
+    // An alias must not be expanded again within its own definition.
+    let parser =
+      outer.isInAlias ? Parser(grammar, aliases: aliases.filter { $1.allSatisfy(\.expansions.isEmpty) }) : self
+    let call = parser.parse(statement.words, context)
+    if call.first.command?.syntax != .program,
+      let sign = call.innermost.first.words.first(where: { $0.isKeyword("||") })
+    {
+      throw .badArguments(
+        "$(…) takes one command or pipeline", remedy: "for a default, write `NAME=$(get KEY) || NAME=TEXT`", at: sign)
+    }
+    return Substitution(statement: statement, call: call)
   }
 
   private func parameter(

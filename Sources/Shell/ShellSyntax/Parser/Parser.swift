@@ -16,7 +16,9 @@ package struct Parser: Sendable {
     var depth = 0
     /// The number of expansions around the command.
     var expansionDepth = 0
+    var position = Statement.Position.line
     var isBackground = false
+    var isInAlias = false
     /// False to find only the commands before the first pipe, and no problems. That is enough at each keystroke.
     var isThorough = true
   }
@@ -27,7 +29,7 @@ package struct Parser: Sendable {
   }
 
   package func parse(_ statement: Statement) -> Call {
-    parse(statement.words, Context(isBackground: statement.isBackground))
+    parse(statement.words, Context(position: statement.position, isBackground: statement.isBackground))
   }
 
   /// Parses the statement in a `$(…)`.
@@ -43,7 +45,7 @@ package struct Parser: Sendable {
         "commands cannot be nested more than \(Self.depthLimit) levels deep", at: first)
       return .unreadable(typed, because: error)
     }
-    let words = expandingAlias(in: typed)
+    let words = expandingAlias(in: typed).joiningNullDevices()
     let firstOperator = Statement(words: words).commandEnd
     let name = name(in: words[..<firstOperator], context)
     func command(upTo end: Int) -> SimpleCommand {
@@ -65,9 +67,23 @@ package struct Parser: Sendable {
     }
 
     let (end, stray) = name.command.map { endOfArguments(in: words, from: name.end, of: $0) } ?? (firstOperator, nil)
-    var simple = command(upTo: end)
+    let startOfStreams = Streams.start(in: words[max(0, name.end - 1)..<end])
+    // Before a pipe or an output file, only the errors can go elsewhere.
+    let streams = Streams(words[startOfStreams..<end]).flatMap {
+      end == words.count || $0.output == .unchanged ? $0 : nil
+    }
+    var simple = command(upTo: streams == nil ? end : startOfStreams)
+    simple.streams = streams ?? Streams()
     simple.strayOperator = stray
-    simple.redirections = Redirections(words[end...])
+    var rest = words[end...]
+    if rest.first?.sign == .read, !rest.dropFirst().contains(where: { $0.sign != nil }) {  // `< FILE >/dev/null`
+      let start = Streams.start(in: rest.dropFirst())
+      if start < rest.endIndex, let streams = Streams(rest[start...]) {
+        simple.streams = streams
+        rest = rest[..<start]
+      }
+    }
+    simple.redirections = Redirections(rest)
     guard context.isThorough else { return .command(simple) }
     let consumer = takeConsumer(from: &simple, context)
     let problem = readExpansions(in: &simple, context)
@@ -79,15 +95,17 @@ package struct Parser: Sendable {
   private func site(of command: SimpleCommand, before consumer: Consumer?, _ context: Context) -> TextRule.Site {
     TextRule.Site(
       command: command, consumer: consumer, isBackground: context.isBackground,
-      isSubstituted: context.expansionDepth > 0, parser: self)
+      position: context.position, isSubstituted: context.expansionDepth > 0, parser: self)
   }
 
   private func name(in words: ArraySlice<Word>, _ context: Context) -> CommandName {
     let name = grammar.name(in: words)
     guard name.command == nil else { return name }
     // The settings before a program, as in `TZ=UTC date`, are a part of its words.
-    if context.expansionDepth > 0, let first = words.first(where: { !$0.isAssignment }), first.origin != .variable,
-      !first.looksLikeFlag, !first.mayHaveVariables, first.sign == nil, !beginsCommand(first.text)
+    if context.expansionDepth > 0 || context.position == .condition,
+      let first = words.first(where: { !$0.isAssignment }), first.origin != .variable,
+      !first.looksLikeFlag, !first.mayHaveVariables, first.sign == nil, !first.isKeyword("[["),
+      !beginsCommand(first.text)
     {
       return CommandName(grammar.programCommand, end: 0)
     }
@@ -158,7 +176,7 @@ package struct Parser: Sendable {
   private static func reasonAgainstOperator(of command: any CommandSyntax, followsDashes: Bool, before next: Word?)
     -> StrayOperator.Reason?
   {
-    if command.syntax == .literal, !command.runsSystemLine { return .isAmongLiteralWords }
+    if command.syntax == .literal, !command.runsSystemLine, command.name != "echo" { return .isAmongLiteralWords }
     if command.runsPrograms, followsDashes { return .followsDashes }
     guard let next, !next.looksLikeFlag else { return .lacksTarget }
     let hasClauses = command.syntax == .requests || command.syntax == .comparisons

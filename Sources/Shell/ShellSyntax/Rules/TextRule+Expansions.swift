@@ -1,7 +1,7 @@
 import ShellLanguage
 import SystemShell
 
-// An assignment, a word with an expansion, and each word in `$(…)` mean what they mean in Bash, or are refused. Other
+// An assignment, a word with an expansion, and each word in a condition or `$(…)` mean what they mean in Bash, or are refused. Other
 // words are more lenient, so that values such as `a&b` and `$5` need no quotes.
 extension TextRule {
   /// Bash acts on these variables.
@@ -25,6 +25,31 @@ extension TextRule {
       remedy: "put it in single quotes; for JSON with variables, write `let \(name) = echo JSON`", at: value)
   }
 
+  /// `[ $a = b`, `test -f FILE`
+  static func malformedTest(_ site: Site) -> ShellError? {
+    guard let name = site.command.command?.name, name == "[" || name == "test" else { return nil }
+    do {
+      _ = try TestExpression(site.command.arguments, isBracketed: name == "[", after: site.command.words[0])
+      return nil
+    } catch {
+      return error
+    }
+  }
+
+  /// `set +e`, which would write a key, and `echo -e`.
+  static func shellOption(_ site: Site) -> ShellError? {
+    let words = site.command.words
+    if site.command.setsShellOption {
+      return .badArguments(
+        "etch cannot turn off a shell's options",
+        remedy: "to continue after errors, use `:set keep-going on`; for a key of this name, use `put`", at: words[1])
+    }
+    guard site.command.command?.name == "echo",
+      let option = site.command.arguments.prefix(while: \.isEchoOption).first(where: { $0.text != "-n" })
+    else { return nil }
+    return .badArguments("echo has only the option -n", remedy: "for escapes, write $'a\\tb'", at: option)
+  }
+
   /// `"{\"day\": \"$(date)\"}"`
   static func expansionInJSON(at index: Int, in words: [Word], _ site: Site) -> ShellError? {
     let isAssigned = site.command.command?.syntax == .variable
@@ -40,31 +65,47 @@ extension TextRule {
     let word = words[index]
     let syntax = site.command.command?.syntax
     let isAssigned = syntax == .variable || (syntax == .program && words[...index].allSatisfy(\.isAssignment))
-    guard isAssigned || site.isSubstituted || !word.expansions.isEmpty, word.origin != .hereDocument,
-      !word.isUnquotedJSON
-    else { return nil }
-    if let error = word.errorOfForeignExpansion(expandsTilde: isAssigned || site.isSubstituted) { return error }
+    guard site.command.command != nil || index > 0 else { return nil }  // An unknown name has a better error.
+    let isStrict = isAssigned || site.isStrict || !word.expansions.isEmpty
+    guard isStrict || site.position == .block, word.origin != .hereDocument, !word.isUnquotedJSON else { return nil }
+    let expandsTilde = isAssigned || site.isSubstituted || site.position != .line
+    if let error = word.errorOfForeignExpansion(expandsTilde: expandsTilde, allowsBackticks: !isStrict) { return error }
     let text = BashText([word])
     // Other rules explain the separators of etch's commands, and comparisons have their own use for these signs.
     if syntax != .program, Separator(word) != nil, word.bytes.count <= 2 { return nil }
-    let signs = syntax == .requests || syntax == .comparisons ? "|&" : "|&;<>()"
+    var signs = syntax == .requests || syntax == .comparisons ? "|&" : "|&;<>()"
+    if !isStrict { signs = signs.filter { $0 == ";" } }
     var found = text.unquoted.first(where: signs.utf8.contains).map { String(Unicode.Scalar($0)) }
     if !isAssigned, text.hasBraceExpansion { found = "{" }
     if syntax == .program, !isAssigned, let wildcard = text.unquoted.first(where: Word.isWildcard) {
       found = String(Unicode.Scalar(wildcard))
     }
     guard let found else { return nil }
-    let otherWay = syntax == .program ? "; to leave it to the system shell, put ! before the program" : ""
+    let shell = site.isSubstituted ? "put ! before the program" : "use `sh -c '…'`"
+    let otherWay = syntax == .program ? "; to leave it to the system shell, \(shell)" : ""
     return .badArguments(
       "an unquoted \(found) is not supported here", remedy: "if it is meant as text, quote it\(otherWay)", at: word)
   }
 }
 
+extension SimpleCommand {
+  var setsShellOption: Bool {
+    words.count > 1 && words[1].bytes.first == UInt8(ascii: "+") && words[0].isKeyword("set") && words[1].isBare
+      && !words[0].isFromCommandLine && words[1].text.dropFirst().allSatisfy(\.isLetter) && words[1].bytes.count > 1
+  }
+}
+
 extension Word {
+  /// True for a typed word that Bash's `echo` takes for options.
+  package var isEchoOption: Bool {
+    looksLikeFlag && valueParts.isEmpty && bytes.dropFirst().allSatisfy("neE".utf8.contains)
+  }
+
   /// The error for backticks, a special parameter, an unknown modifier or `~`, wherever they are outside single quotes.
-  func errorOfForeignExpansion(expandsTilde: Bool) -> ShellError? {
+  func errorOfForeignExpansion(expandsTilde: Bool, allowsBackticks: Bool = false) -> ShellError? {
     let text = BashText([self])
-    if let expansion = text.expansions.first(where: { !$0.hasPrefix("$'") }) {
+    if let expansion = text.expansions.first(where: { !$0.hasPrefix("$'") && !(allowsBackticks && $0.hasPrefix("`")) })
+    {
       if expansion.hasPrefix("`") { return .backticks(in: self) }
       let isModifier = expansion.hasPrefix("${") && expansion.dropFirst(2).first?.isNumber == false
       return isModifier ? .variableModifier(in: self) : .specialParameter(at: self)
@@ -72,6 +113,6 @@ extension Word {
     guard expandsTilde, text.unquoted.contains(UInt8(ascii: "~")) else { return nil }
     let paths = Word(text.unquoted).assignment?.value.bytes.split(separator: UInt8(ascii: ":")) ?? [text.unquoted[...]]
     guard paths.contains(where: { $0.first == UInt8(ascii: "~") }) else { return nil }
-    return .badArguments("~ is not supported here", remedy: "write $HOME; \(adviceToQuote)", at: self)
+    return .badArguments("~ is not supported here", remedy: "write $HOME; \(ShellError.adviceToQuote)", at: self)
   }
 }

@@ -3,18 +3,16 @@ import SystemShell
 
 // The rules for pipes and redirections.
 extension TextRule {
-  /// `echo x > FILE`, `put /a >`
+  /// `[ $a > $b ]`, `put /a >`
   static func strayOperator(_ site: Site) -> ShellError? {
-    guard let stray = site.command.strayOperator, let command = site.command.command else { return nil }
+    guard let stray = site.command.strayOperator else { return nil }
     let sign = site.command.words[stray.index]
     let quoting = "if \(sign.text) is meant as text, quote it"
     let remedy: String
     switch stray.reason {
     case .lacksTarget: return .missingTarget(after: sign, remedy: quoting)
     case .followsDashes: remedy = "to pipe or redirect, run the program with `-- sh -c '…'`"
-    case .isAmongLiteralWords where site.command.words[(stray.index + 1)...].first?.isKeyword("put") == true:
-      remedy = "to store the text, use `put KEY VALUE`"
-    case .isAmongLiteralWords: remedy = "to pipe or redirect, use the system shell: `!\(command.name) …`"
+    case .isAmongLiteralWords: remedy = "to compare numbers, write `[ $a -lt $b ]` or -gt"
     }
     return .badArguments(
       "\(sign.text) cannot be a \(sign.sign == .pipe ? "pipe" : "redirection") here", remedy: "\(remedy); \(quoting)",
@@ -115,7 +113,9 @@ extension TextRule {
   }
 
   /// These mean the same in etch and in the system shell, or are what a line for that shell needs.
-  private static let sharedBuiltins: Set = ["echo", "sleep", "clear", "exit", "export", "cd", "pwd"]
+  private static let sharedBuiltins: Set = [
+    "echo", "sleep", "clear", "exit", "export", "cd", "pwd", "true", "false", "test", "[",
+  ]
   /// After a pipe, these can only mean the system's programs.
   private static let filters: Set = ["grep", "diff", "tree"]
 
@@ -131,10 +131,7 @@ extension TextRule {
       let isPiped = command.separator.isEmpty || command.separator == "|"  // The first program reads etch's pipe.
       if isPiped, filters.contains(name) { continue }
       guard isPiped ? site.parser.grammar.beginsCommand(name) : site.parser.beginsCommand(name) else { continue }
-      var advice = "write etch's command on its own line"
-      if line.commands.contains(where: { $0.separator == "||" }) {
-        advice = "etch has no `||`; for a conditional write, use `txn if`"
-      }
+      var advice = "write etch's command on its own line, or after `if PIPELINE; then`"
       if isPiped || line.outline.tokens.contains(where: { ["xargs", "while", "for"].contains($0.bareWord) }) {
         advice = Consumer.advice(for: name)
       }

@@ -1,7 +1,7 @@
 import ShellLanguage
 import SystemShell
 
-// `&&`, `||` and `;` separate commands in a Unix shell, but not in a script. A line in which they were meant that way
+// `&&`, `||` and `;` that are left in a command, as after `each`. A line in which they were meant to separate commands
 // must not run in part and then succeed.
 extension TextRule {
   /// `put /a \ `, which would run without the second half that the next line has.
@@ -35,6 +35,12 @@ extension TextRule {
     if last.joinsCommands {
       let remedy = Separator(last)?.remedy ?? "write the whole pipeline on one line; if `|` is meant as text, quote it"
       return .badArguments("a line cannot end with \(last.text)", remedy: remedy, at: last)
+    }
+    if site.command.systemLine?.outline.endsInOpenBlock == true {
+      return .badArguments(
+        "a block in the system shell's text must end on the same line",
+        cause: "everything after !, | or > goes to that shell",
+        remedy: "write `if PIPELINE; then` or `for NAME in $(PIPELINE); do`", at: last)
     }
     // The lines are not joined as in a Unix shell, because the next one may be etch's own, such as `rm`.
     guard let sign = site.command.systemLine?.trailingOperator else { return nil }

@@ -10,7 +10,8 @@ extension TextRule {
     }
     let fix =
       Operator(rawValue: sign) == nil
-      ? "redirect the whole etch command in your system shell" : "add a space after the \(sign)"
+      ? "etch has only >/dev/null, 2>/dev/null and >&2, as a command's last words; move it"
+      : "add a space after the \(sign)"
     return .badArguments(
       "the \(sign) at the start of this argument would be text, and not a \(sign == "|" ? "pipe" : "redirection")",
       remedy: "\(fix), or quote the argument to keep it as typed", at: words[index])
@@ -81,20 +82,22 @@ extension TextRule {
 }
 
 extension ShellError {
+  static let adviceToQuote = "to keep the text as typed, use single quotes"
+
   static func backticks(in word: Word) -> ShellError {
-    .badArguments("backticks are not supported", remedy: "write $(COMMAND); \(word.adviceToQuote)", at: word)
+    .badArguments("backticks are not supported", remedy: "write $(COMMAND); \(adviceToQuote)", at: word)
   }
 
   static func specialParameter(at word: Word) -> ShellError {
     .badArguments(
       "etch has no $1, $? or other special parameters",
-      remedy: "give a script its arguments with `-v NAME=VALUE`; \(word.adviceToQuote)", at: word)
+      remedy: "give a script its arguments with `-v NAME=VALUE`; \(adviceToQuote)", at: word)
   }
 
   static func variableModifier(in word: Word) -> ShellError {
     .badArguments(
       "${…} supports only the modifiers :- - :? # ## % and %%",
-      remedy: "let the system shell evaluate it, as in `x=$(!echo \"${NAME^^}\")`; \(word.adviceToQuote)", at: word)
+      remedy: "let the system shell evaluate it, as in `x=$(!echo \"${NAME^^}\")`; \(adviceToQuote)", at: word)
   }
 }
 
@@ -146,8 +149,6 @@ extension Word {
     guard let source = quotedSource else { return isBare }
     return source.starts(with: "`".utf8) || source.starts(with: "\"`".utf8)
   }
-
-  var adviceToQuote: String { "to keep the text as typed, use single quotes" }
 
   /// The forms of `${…}` that Bash has, and at which the tokenizer doesn't stop.
   fileprivate static var foreignModifier: Regex<Substring> {

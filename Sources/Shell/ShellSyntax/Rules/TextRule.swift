@@ -11,9 +11,13 @@ struct TextRule: Sendable {
     /// What reads the command's output.
     let consumer: Consumer?
     let isBackground: Bool
+    let position: Statement.Position
     /// True inside `$(…)`.
     let isSubstituted: Bool
     let parser: Parser
+
+    /// True if every word must mean what it means in Bash.
+    var isStrict: Bool { isSubstituted || position == .condition }
   }
 
   enum Check {
@@ -32,6 +36,8 @@ struct TextRule: Sendable {
     TextRule("stray-operator", .outranksArguments, strayOperator),
     TextRule("embedded-operator", .outranksArguments, embeddedOperator),
     TextRule("malformed-assignment", .outranksArguments, malformedAssignment),
+    TextRule("malformed-test", .outranksArguments, malformedTest),
+    TextRule("shell-option", .outranksArguments, shellOption),
     TextRule("attached-operator", inWords: attachedOperator),
     TextRule("backticks", inWords: backticks),
     TextRule("special-parameter", inWords: specialParameter),
@@ -67,8 +73,12 @@ struct TextRule: Sendable {
     // Most commands have nothing but a name and ordinary arguments.
     let hasOnlyArguments =
       site.command.redirections.isEmpty && site.consumer == nil && !site.isBackground
-      && !site.isSubstituted
-    if hasOnlyArguments, site.command.command != nil, site.command.words.allSatisfy(\.isOrdinary) { return [] }
+      && !site.isSubstituted && site.position == .line
+    if hasOnlyArguments, let command = site.command.command, command.syntax != .literal,
+      site.command.words.allSatisfy(\.isOrdinary), !site.command.setsShellOption
+    {
+      return []
+    }
     let inCommand = all.compactMap { rule -> Problem? in
       guard case .command(let check) = rule.check, let error = check(site) else { return nil }
       return Problem(rule: rule.name, effect: rule.effect, error: error)
@@ -80,7 +90,7 @@ struct TextRule: Sendable {
   static func problems(inWordsAt site: Site) -> [Problem] {
     let command = site.command
     let words = command.ownWords
-    let checksAll = site.isSubstituted || command.command?.syntax == .variable
+    let checksAll = site.isSubstituted || site.position != .line || command.command?.syntax == .variable
     for index in words.indices where checksAll || words[index].mayHaveVariables || words[index].mayBeShellSyntax {
       for rule in all {
         guard case .word(let check) = rule.check, let error = check(index, words, site) else { continue }

@@ -75,6 +75,7 @@ extension Tokenizer {
     let opening = current.dropFirst(start?.range.lowerBound ?? 0).prefix(2)
     return .badArguments(
       "the \(String(decoding: opening, as: UTF8.self)) is never closed",
+      cause: "the rest of the input was read as a part of it",
       remedy: "close it and each quote in it; to keep the text as typed, use single quotes",
       at: Word([], line: start?.line ?? line, column: start?.column ?? 1))
   }

@@ -52,6 +52,8 @@ public struct Tokenizer {
 
   var mode = Mode.gap
   var words: [Word] = []
+  /// The position among the words after the last separator or keyword, at which a command begins.
+  private var commandStart = 0
   /// The bytes of the word being read, without its quotes and escapes.
   var current: [UInt8] = []
   /// The start of the current word, or of the escape in it.
@@ -256,15 +258,21 @@ public struct Tokenizer {
           mode = mayBeJSON ? .json(JSONExtent(endsWithLine: tail != nil)) : .bare
         }
         isAfterLineContinuation = false
+      case .json where possibleJSON.count == 1 && commandStart == words.count && RequestLine.isBlank(byte):
+        // In the place of a command, `[` and `{` begin a test and a block.
+        defer { lineStart = position - consumedOfLine }
+        _ = try rereadAsWords()
       case .json(var extent):
         var isClosed = false
         while position < input.count, !isClosed, extent.continues(with: input[position]) {
           isClosed = extent.consume(input[position])
           position += 1
+          if possibleJSON.isEmpty, commandStart == words.count { break }
         }
         possibleJSON += input[start..<position]
         // Accept valid JSON as a word. Refuse invalid JSON of several lines, and reread other text as plain words.
-        let isEnded = isClosed || (position < input.count && input[position] != 0)  // NUL is rejected above.
+        let isUndecided = possibleJSON.count == 1 && position > start && commandStart == words.count
+        let isEnded = isClosed || (!isUndecided && position < input.count && input[position] != 0)  // NUL is rejected above.
         if isClosed, JSONExtent.resemblesJSON(possibleJSON) || Word.Template(json: possibleJSON) != nil {
           takeJSON()
           lineStart = position - consumedOfLine
@@ -524,7 +532,8 @@ public struct Tokenizer {
 
   /// True if a `!` at the start of the next word would give the rest of the line to the system shell.
   private var mayBeginSystemLine: Bool {
-    words.isEmpty || (tail == nil && hereDocuments.isEmpty && !awaitsDelimiter && rule.applies(words))
+    guard tail == nil, hereDocuments.isEmpty, !awaitsDelimiter else { return false }
+    return commandStart == words.count || rule.applies(commandStart == 0 ? words : Array(words[commandStart...]))
   }
 
   private var isDiscardingInput: Bool {
@@ -584,6 +593,7 @@ public struct Tokenizer {
         remedy: "quote any argument that contains spaces",
         at: word)
     }
+    if word.mayPrecedeCommand(isFirst: commandStart == words.count) { commandStart = words.count + 1 }
     words.append(consume word)
   }
 
@@ -677,6 +687,7 @@ public struct Tokenizer {
   mutating func reset() {
     continuedSystemLine = nil
     words = []
+    commandStart = 0
     current = []
     variables = VariableParts()
     losesCharacters = false

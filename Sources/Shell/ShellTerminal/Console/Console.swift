@@ -122,12 +122,20 @@ package final class Console: Sendable {
 
   /// Writes a line that isn't a result: a warning, an error, a note.
   package func writeErrorLine(_ text: String) {
+    if Self.hidesErrors { return }
     // Standard error may be a terminal even if the output is not.
     let text = fitted(passesControls ? text : text.escapingControls)
     buffer.withLock { buffer in
       drain(&buffer)
       send(Array(text.utf8) + [UInt8(ascii: "\n")], toErrors: true)
     }
+  }
+
+  @TaskLocal private static var hidesErrors = false
+
+  /// Drops the warnings and notes of `body`, for `2>/dev/null`.
+  package static func hidingErrors(if condition: Bool, _ body: () async throws -> Void) async rethrows {
+    try await $hidesErrors.withValue(condition || hidesErrors, operation: body)
   }
 
   /// Word-wraps a message to the width of the terminal.
@@ -138,6 +146,7 @@ package final class Console: Sendable {
 
   /// Writes to standard error without escaping.
   package func writeError(_ text: String) {
+    if Self.hidesErrors { return }
     buffer.withLock { buffer in
       drain(&buffer)
       send(Array(text.utf8), toErrors: true)

@@ -60,7 +60,7 @@ struct WordTests {
       ("put /b ${u:?give a value}", "u: give a value"), ("put /b ${u#x}", "no variable u"),
       ("a=$((010))", "leading zero"), ("a=$((n++))", "only integers"), ("a=$((2**3))", "only integers"),
       ("a=$((1/0))", "by zero"), ("a=$((9223372036854775807 + 1))", "64 bits"),
-      ("a=$(cd /t)", "belongs to the session"), ("a=$(b=1)", "belongs to the session"), ("a=$(pwd)", "$PWD"),
+      ("a=$(cd /t)", "belongs to the session"), ("a=$(b=1)", "belongs to the session"), ("a=$(pwd)", "env pwd"),
       ("a=$(put /b)", "further lines"), ("a=$()", "one command"), ("a=$(get /a\nget /n)", "one command"),
       ("a=$(gte /a)", "did you mean get"), ("put /b $(get /a --prefx)", "--prefx"), ("$(echo get) /a", "command name"),
       ("put /b $(get /a\nput /c 1", "never closed"), ("put /b < $(echo f)", "file after <"),
@@ -78,14 +78,19 @@ struct WordTests {
   @Test(
     "A failed or doubtful value writes nothing",
     arguments: [
-      ("put /b $(get /none)", "--missing-ok"), ("put /b x$(false)", "status 1"), ("put /b $(false | cat)", "status 1"),
+      ("put /b $(get /none)", "--missing-ok"), ("put /b x$(env false)", "status 1"),
+      ("put /b $(env false | cat)", "status 1"),
       ("put /b $(( $(get /a) + 1 ))", "not a decimal"), ("e=\nput /b $((e))", "is empty"),
       ("put /b $(get /doc | jq .none)", "is null"), ("v=$(get /doc | jq .none)\nk=/t/$v\nput $k/x 1", "is null"),
       ("del --prefix /t/$(echo)", "is empty"), ("del --prefix /t/${u:-}", "is empty"),
       ("e=\np=/t/$e\ndel --prefix $p", "is empty"), ("e=\np=/t/$e/x\nput $p 1", "is empty"),
       ("e=\ndel --prefix ${u:-/t/$e}", "is empty"), ("k=a\ndel --prefix /t/${k#a}", "is empty"),
       ("ls /t | each t del --prefix /t/${t##*/}", "basename"), ("ls /t | each t del --prefix ${t%/}", "listed key"),
-      ("put /b $(ls /etc)", "$(env ls"), ("put /b $(grep root /etc/passwd)", "$(env grep"),
+      ("put /b $(ls /etc)", "`env ls`"), ("put /b $(grep root /etc/passwd)", "`env grep`"),
+      ("e=\np=/t/$e\ndel --prefix \"${p%/}/\"", "empty variable"), ("del $(keys /t/)", "several lines"),
+      ("del --prefix /t/ --exclude=$(get /doc | jq .none)", "is null"),
+      ("assert --fails put /b $(get /none)\nput /c 1", "not found"),
+      ("v=$(get /a)\nv=$(get /a | cat)\nput /b $v_revision", "no variable v_revision"),
       ("f=--prefix\nget /t $f", "never a flag"), ("etcdctl put /b $(echo 'a b')", "double quotes"),
       ("put /b $(etcdctl --endpoints 127.0.0.9:1 get /a)", "other endpoints"),
       ("ETCDCTL_ENDPOINTS=127.0.0.9:1\nput /b 1", "does not change the connection"),
@@ -153,6 +158,8 @@ struct WordTests {
     try await ScriptCase("echo $(del /a)") { $0.isReadOnly = true }.expectRefusal("read-only")
     try await ScriptCase("every 1 echo $(del /a)").expectRefusal("only run read-only")
     try await ScriptCase("HOME=$(get /none)\nput /b $HOME") { $0.keepsGoing = true }.expectRefusal("no variable HOME")
+    try await ScriptCase("e=$(get /none)\ndel --prefix /t/${e:-a}/") { $0.keepsGoing = true }.expectRefusal(
+      "no variable e")
     let shared = try await ScriptCase("ls /t | each t get $t/x | cat | put /$(echo b)")
     #expect(shared.errors.contains("earlier item") && shared.changes == ["/b=1"])
   }

@@ -1,0 +1,45 @@
+import ShellLanguage
+
+extension Guards {
+  /// Throws if the value of a variable or an expansion can't be what the line means by it.
+  func checkInsertedValues(in parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
+    if mayWrite, !parsed.flags.isEmpty, let word = parsed.flags.typed.first(where: { $0.word.flaw != nil })?.word {
+      throw word.errorForFlaw
+    }
+    for index in parsed.words.indices where parsed.words[index].origin == .variable || parsed.words[index].flaw != nil {
+      let word = parsed.words[index]
+      let parameter = parsed.command.parameter(at: index)
+      let isName = parameter.isKey || parameter.kind == .directory
+      if mayWrite, let flaw = word.flaw {
+        let isNullValue = flaw == .null && parameter.kind == .value && word.bytes.trimmed.elementsEqual("null".utf8)
+        if isName || isNullValue { throw word.errorForFlaw }
+      }
+      // In Bash, an unquoted value may be a flag, or several names.
+      guard isName, word.origin == .variable, word.quotedSource?.first != UInt8(ascii: "\"") else { continue }
+      if index == 1, parameter.isOptional, !parameter.isRepeated, word.bytes.first == UInt8(ascii: "-") {
+        throw .badArguments(
+          "a variable is never a flag, so this one would be the end of a range",
+          remedy: "write the flag literally; for a key that begins with -, put the variable in double quotes", at: word)
+      }
+      guard word.quotedSource?.starts(with: "$(".utf8) == true, word.bytes.contains(UInt8(ascii: "\n")) else {
+        continue
+      }
+      throw .badArguments(
+        "the output of $(…) has several lines, but would be one name",
+        remedy: "write `LIST | each k \(parsed.command.name) $k`; for a name with a line break, add double quotes",
+        at: word)
+    }
+  }
+}
+
+extension Word {
+  fileprivate var errorForFlaw: ShellError {
+    guard flaw == .null else {
+      return .badArguments(
+        "this name comes from a path with an empty variable", remedy: "check what sets the variable", at: self)
+    }
+    return .badArguments(
+      "a pipeline's output is null, so nothing was written",
+      remedy: "check the field's name; if you mean null, write it without the variable", at: self)
+  }
+}

@@ -1,0 +1,228 @@
+import EtcdAPI
+import EtcdServer
+import Keyspace
+import TestSupport
+import Testing
+
+@testable import ShellCore
+@testable import ShellLanguage
+@testable import ShellTestSupport
+
+/// `BashScriptTests` compares generated blocks with Bash itself.
+@Suite("Lists, conditions and loops", .timeLimit(.minutes(10)))
+struct BlockTests {
+  @Test(
+    "They mean what they mean in Bash, in a file and in a pipe",
+    arguments: [
+      ("set -euo pipefail\nset -e -o nounset\necho a; echo b;\necho \"c;\" && echo d ||\nexit 1", "a|b|c;|d"),
+      ("get /none || echo a; get /a >/dev/null && echo b || echo c; [ 1 = 2 ] && echo d\necho e", "a|b|e"),
+      ("if get /none; then echo a; elif ! get /a &>/dev/null; then echo b\nelse\n  echo c\nfi", "c"),
+      ("if false || [ -n x ] &&\n  ! test 2 -lt 1\nthen { echo a; }; fi", "a"),
+      ("[ \"$(get /none)\" = '' ] && [ ! -z \"$(get /a)\" ] && [ $'5\\n' -eq 05 ] && [ '!' != '=' ] && echo a", "a"),
+      ("v='-z'; [ \"$v\" ] && [ $v = -z ] && echo a", "a"),
+      ("v=old; v=$(get /none) || echo \"[$v]\"; n=$(printf a | grep -c b) || true; echo $n", "[]|0"),
+      ("if get /a | grep -q n; then echo a; fi; if get /doc | jq -e .none >/dev/null; then echo b; fi", "a"),
+      (
+        "if env test -d /; then !true; fi; if ! sh -c 'exit 7' 2>/dev/null; then echo b | cat >/dev/null; else exit 1; fi",
+        ""
+      ),
+      ("if true; then get /n | while read -r x; do exit 1; done; fi; echo a", "a"),
+      (
+        "assert number(/n) > 7 || echo a; put /a x --if-absent || echo b; rm /none || echo c; ls /none || echo d",
+        "a|b|c|d"
+      ),
+      ("grep none / || echo a; diff /a /n >/dev/null || echo b; user get joe || echo c", "a|b|c"),
+      ("txn if version(/a) = 0 then put /b 1; put /c 1 >/dev/null || echo a", "a"),
+      ("endpoint health >/dev/null && echo a", "a"),
+      ("for i in {1..3} {0..-1}; do [ $i = 2 ] && continue; [ $i = -1 ] && break; echo $i; done; echo $i", "1|3|0|-1"),
+      (
+        "l='a  b'; e=; for x in $l \"$l\" $e \"$e\" $(printf 'c\\nd'); do echo \"<$x>\"; done",
+        "<a>|<b>|<a  b>|<>|<c>|<d>"
+      ),
+      ("for t in $(ls /t) $(keys /none) $(keys /t | grep b); do echo $t/y; done", "/t/a/y|/t/b/y|/t/b/x/y"),
+      ("n=0\nwhile [ $n -lt 2 ]; do n=$((n + 1)); until true; do :set; done; echo $n; done", "1|2"),
+      ("if [ -n \"${UNSET:-}\" ]; then del --prefix /t/$UNSET; fi; e=\n[ -z \"$e\" ] || del --prefix /t/$e", ""),
+      ("echo -n a; echo b >&2; v=$(echo c | tr c d); echo $v", "ad"),
+      ("etcdctl put /a one > /dev/null 2>&1 && [ -z \"$(etcdctl get /none)\" ] && echo a", "a"),
+      ("for k in $(\n  keys /t/a  # a comment\n); do echo $k; done", "/t/a/x"),
+      ("for i in 1 2; do if [ $i = 2 ]; then echo $last; fi; last=$i; done", "1"),
+      ("if ! get /none; then exit; fi", ""),
+      ("if true; then exit; fi\necho never", ""),
+    ])
+  func accepted(lines: String, output: String) async throws {
+    for source in [ScriptCase.Source.file, .pipe] {
+      let result = try await ScriptCase(lines, from: source)
+      #expect(result.status == 0 && result.output == output && result.changes == [], "\(source): \(result)")
+    }
+  }
+
+  @Test(
+    "A block with a mistake doesn't run in part, not even from a pipe or with --keep-going",
+    arguments: [
+      ("ptu /b 2", "did you mean put"), ("if false; then get /a --prefx; fi", "--prefx"),
+      ("if true; then\nput /b 1", "no `fi`"), ("for i in 1; do\nput /b 1\nfi", "expected `done`"),
+      ("put /b 1 &&", "no command follows"), ("if true then put /b 1; fi", "expected `then`"),
+      ("for i in 1; do put /b 1; done | cat", "no pipe"), ("{ put /b 1; } &", "background"),
+      ("break", "outside a loop"),
+      ("del /a || true", "never answers"), ("if get --prefix /; then del /a; fi", "never answers"),
+      ("if assert --fails get /none; then del /a; fi", "never answers"),
+      ("if etcdctl get /none; then del /a; fi", "never answers"), ("{ get /a; } || del /a", "single command"),
+      ("if !true; then del /a; fi", "negate"), ("if gte /a; then del /a; fi", "did you mean get"),
+      ("if [[ a ]]; then del /a; fi", "no [["), ("if [ -f x ]; then del /a; fi", "env test"),
+      ("[ a = a -o b = b ] && del /a", "a test takes"), ("a=1; [ $a=2 ] && del /a", "a test takes"),
+      ("[ 1 > 2 ] && del /a", "-gt"), ("for k in /t/*; do del $k; done", "wildcard"),
+      ("for k in $(get --prefix /t); do del $k; done", "--keys-only"), ("if true; then txn; fi", "further lines"),
+      ("if txn put /b 1; then del /a; fi", "new line"), ("if true; then put /b x$1; fi", "special param"),
+      ("if true; then put /b a;b; fi", "unquoted ;"), ("echo -e a", "only the option -n"), ("set +e", "keep-going"),
+      ("n=0; get /a | grep -q o && n=1", "cannot reach"), ("!true && exit 0", "cannot reach"),
+      ("for i in 1; do !false || continue; done", "cannot reach"), ("!echo $(get /a)", "cannot reach"),
+      ("if ! get /a | grep -q x && [ 1 = 2 ]; then del /a; fi", "whole list"),
+      ("[ 1 = 2 ] && echo a > out.txt || echo b", "whole list"), ("get /a || echo a > out.txt; echo b", "whole list"),
+      ("if true; then echo a > out.txt; exit; fi", "cannot reach"), ("echo a > out.txt; v=1", "cannot reach"),
+      ("get /a | grep -q o || {\ndel /a\n}", "same line"), ("if gte /a; then true; fi\ndel /a", "did you mean"),
+      ("for k in \"$(ls /t --exclude x)\"; do rm -r $k; done", "excluded keys"),
+      (String(repeating: "{ ", count: 10_000), "32 levels"),
+    ])
+  func refused(lines: String, message: String) async throws {
+    try await ScriptCase("put /first 1\n" + lines).expectRefusal(message)
+    try await ScriptCase("put /first 1; " + lines, from: .pipe) { $0.keepsGoing = true }.expectRefusal(message)
+  }
+
+  @Test(
+    "An error is no answer, and stops even --keep-going",
+    arguments: [
+      ("[ x -lt 1 ]", "not an integer"), ("get $(get /none)", "not found"), ("[ -n \"$(ls /none)\" ]", "not found"),
+      ("get /a --rev 99", "future revision"), ("get /a | jq .", "status"), ("get /a | jq . | cat", "status 126"),
+      ("get /a | no-such-program | cat", "status 126"), ("sh -c 'exit 126'", "status 126"), ("rm /t", "Not a file"),
+      ("grep root /etc/passwd", "local path"), ("get /a > /none/f", "status"),
+    ])
+  func errorInCondition(condition: String, message: String) async throws {
+    let lines = "if \(condition); then put /b 1; else put /c 1; fi\nput /d 1"
+    try await ScriptCase(lines) { $0.keepsGoing = true }.expectRefusal(message)
+  }
+
+  @Test("An outage or a denial takes no branch, except for a health command", arguments: Command.names { $0.no != nil })
+  func unavailable(name: String) async throws {
+    let command = Command.named(name)
+    guard command.needsNode, !command.effects.contains(.judgesHealth) else { return }
+    let others = [
+      "put": "put /a 1 --if-absent", "set": "set /a 1 --swap-with-value 2", "get": "get /a", "diff": "diff /a /b",
+    ]
+    let example = try #require(others[name] ?? command.examples.first { command.isRun(by: $0) })
+    for error in [EtcdError(.unavailable, "no connection"), .permissionDenied] {
+      let stage = try Stage(on: FailingEtcd(base: EtcdNode.boot(), error: error))
+      let outcome = await stage.run("if \(example)\nthen echo yes; else echo no; fi")
+      #expect(outcome.status != 0 && outcome.output == "" && outcome.errors.contains(error.message), "\(outcome)")
+      await stage.session.end()
+    }
+  }
+
+  private struct FailingEtcd: EtcdWrapper {
+    let base: any Etcd
+    let error: EtcdError
+
+    func rangeInParts(_ request: RangeRequest) async throws(EtcdError) -> RangeResponse { throw error }
+
+    func call<Request, Response>(_ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?)
+      async throws(EtcdError) -> Response
+    { throw error }
+  }
+
+  @Test func noBeforeAndStopsTheScript() async throws {
+    try await ScriptCase("get /none && put /b 1\nput /c 1").expectRefusal("not found")
+    try await ScriptCase("diff /a /n && put /b 1\nput /c 1").expectRefusal("differences")
+    try await ScriptCase("[ a = b ]\nput /c 1").expectRefusal("false")
+  }
+
+  @Test func exitKeepsTheStatusOfNo() async throws {
+    for lines in ["get /none || exit", "if get /none; then true; else exit; fi"] {
+      let result = try await ScriptCase("put /b 1\n" + lines) { $0.writes = .atomic }
+      #expect(result.status == 4 && result.changes == [], "\(result)")
+    }
+  }
+
+  @Test(
+    "With --keep-going, nothing runs that a failed line was to guard",
+    arguments: ["get /a --rev 99 || exit 1", "case a in", "f() {"])
+  func failedGuard(line: String) async throws {
+    try await ScriptCase(line + "\ndel /a") { $0.keepsGoing = true }.expectRefusal(":")
+  }
+
+  @Test(
+    "An empty variable widens no list",
+    arguments: [
+      "for k in $(keys /t/$e)", "for k in $(etcdctl get --prefix --keys-only /t/$e)", "for k in $(time keys /t/$e)",
+      "l=$(keys /t/$e | sort)\nfor k in $l", "l=\"/none /t/$e\"\nfor k in $l",
+    ])
+  func emptyVariable(header: String) async throws {
+    try await ScriptCase("e=\n\(header); do del --prefix $k; done").expectRefusal("empty")
+  }
+
+  @Test func listedNames() async throws {
+    let exact = try await ScriptCase("put '/t/a b' 1\nfor k in $(ls /t --exclude x); do rm -r $k; done\nput /z 1")
+    #expect(exact.changes == ["/z=1"], "\(exact)")
+    try await ScriptCase("for t in $(ls /t); do [ $t = /t/a ] || rm -r $t; done").expectRefusal("ends in /")
+    try await ScriptCase("for k in $(ls /none); do del $k; done\ndel /a").expectRefusal("not found")
+    #expect(try await ScriptCase("put /z 1\nfor i in 1 2; do put /k$i 1; del /a; done\nundo").changes == ["/z=1"])
+  }
+
+  @Test func dryRun() async throws {
+    func preview(_ lines: String, runsPipes: Bool = false) async throws -> ScriptCase {
+      try await ScriptCase(lines) { $0.writes = .dryRun(runsKeptPrograms: runsPipes) }
+    }
+    let followed = try await preview("put /b 1\nif get /b; then put /c 1; fi\nuntil get /none; do sleep 9; done")
+    #expect(followed.status == 0 && followed.errors.contains("create 2 keys") && followed.changes == [], "\(followed)")
+    let piped = "if get /a | grep -q o; then put /c 1; fi"
+    #expect(try await preview(piped, runsPipes: true).errors.contains("create 1 key"))
+    try await preview(piped).expectRefusal("cannot know")
+    try await preview("if env true; then put /c 1; fi", runsPipes: true).expectRefusal("cannot know")
+    try await preview("until get /none; do put /c 1; sleep 9; done").expectRefusal("when the loop ends")
+  }
+
+  @Test func atomicScript() async throws {
+    try await ScriptCase("put /b 1\nuntil get /a; do sleep 1; done") { $0.writes = .atomic }.expectRefusal(
+      "loop that waits")
+    let node = try EtcdNode.boot()
+    let stage = try Stage(on: node)
+    stage.session.change { $0.writes = .atomic }
+    let script = Task { await stage.run("if ! get /a; then put /b 1; fi\nx=$(sh -c '\(Self.handshake(in: stage))')") }
+    try await eventually { (try? stage.folder.read("ready")) != nil }
+    _ = try await node.txn(TxnRequest([.put("/a", "1")]))
+    try stage.folder.write("", to: "resume")
+    #expect(await script.value.errors.contains("/a changed in the cluster"))
+    await stage.session.end()
+  }
+
+  private static func handshake(in stage: Stage) -> String {
+    "touch \(stage.folder.file("ready")); until [ -e \(stage.folder.file("resume")) ]; do sleep 0.01; done"
+  }
+
+  @Test(
+    "A signal stops a loop that sends no request",
+    arguments: ["while true; do a=1; done", "for i in {1..999999999}; do continue; done"])
+  func signal(loop: String) async throws {
+    let folder = TemporaryFolder()
+    try folder.write("echo > ready\n\(loop)\n", to: "script")
+    let output = try await folder.bash(
+      "etch --nodes 1 -f script & until [ -e ready ]; do sleep 0.01; done; kill $!; wait $!")
+    #expect(output.status == 143 && output.errorText.contains("interrupted by SIGTERM"), "\(output)")
+    #expect(!output.errorText.contains("gave up"))
+  }
+
+  @Test func secretInTest() async throws {
+    let result = try await ScriptCase(
+      "password=x\n[ \"$password\" = Hunter2Xy ] || [ $(get /db/password) != Hunter2Xy ]"
+    ) {
+      $0.echoes = true
+    }
+    #expect(result.status == 0 && !result.errors.contains("Hunter2Xy"), "\(result)")
+  }
+
+  @Test func echoWritesTextAsItIs() async throws {
+    let stage = try Stage(on: EtcdNode.boot())
+    stage.session.change { $0.format = .json }
+    await stage.run(#"j='{"dir":"C:\\temp"}'; echo "$j" > out.txt"# + "\necho -n a >> out.txt")
+    #expect(try stage.folder.read("out.txt") == #"{"dir":"C:\\temp"}"# + "\na")
+    await stage.session.end()
+  }
+}
