@@ -21,8 +21,8 @@ extension Command {
       shows the actual value and fails with exit status 4.
 
       Comparisons are written as in `txn`: version(KEY), create(KEY), mod(KEY), value(KEY) or lease(KEY), followed by
-      =, !=, < or > and the expected value. Values are compared as bytes, so 10 is less than 9; use number(KEY) to
-      compare them as numbers. A missing key has version 0, and any comparison of its value is false.
+      =, !=, < or > and the expected value. Values are compared as bytes, and numbers that sort differently
+      as bytes are refused; use number(KEY). A missing key has version 0, and any comparison of its value is false.
 
       count(DIRECTORY) is the number of keys under a directory, at any depth. count and number also take >= and <=.
 
@@ -55,7 +55,7 @@ extension Command {
     let keyParts = try parts.filter { try ClusterComparison($0) == nil }
     for (words, _) in clusterParts { invocation.noteLiteralQuotes(in: words) }
     var comparisons: [Comparison] = []
-    for words in keyParts { comparisons.append(try await Comparison(words, for: invocation, takesNumbers: true)) }
+    for words in keyParts { comparisons.append(try await Comparison(words, for: invocation, isAssertion: true)) }
     let head = "assertion failed"
     try await retrying(for: limit) {
       do {
@@ -65,9 +65,9 @@ extension Command {
           return ShellError("\(head): \(text)", cause: found, status: ExitStatus.conditionFailed, at: words.first).asNo
         }
         if comparisons.isEmpty { return nil }
-        return try await invocation.firstUnmet(of: comparisons, refusesMisorder: true).map { index, found in
-          comparisons[index].failure(head, cause: found, under: invocation.secretPolicy, at: keyParts[index].first)
-        }
+        let verdict = try await Verdict(on: comparisons, for: invocation)
+        try verdict.checkNumbers(needsNumbers: invocation.context.wantsAnswer)
+        return verdict.failure(head, at: keyParts.map(\.first))
       } catch let error as EtcdError where error.isUnavailableOrTimeout && limit > .zero {
         // Return the error so that the check is retried, because the cluster may only be electing a leader.
         return ShellError(error)
@@ -123,25 +123,5 @@ extension Command {
     return ShellError(
       "assertion failed: \(name) succeeded, but was expected to fail", status: ExitStatus.conditionFailed,
       at: invocation.words[0])
-  }
-}
-
-extension Invocation {
-  /// Finds the first comparison that doesn't hold at `revision` (by default the session's), and describes its key.
-  ///
-  /// - Parameter refusesMisorder: true to throw if two numbers sort differently as bytes, which etcd compares.
-  func firstUnmet(
-    of comparisons: [Comparison], at revision: Int64? = nil, refusesMisorder: Bool = false
-  ) async throws -> (index: Int, found: String)? {
-    let responses = try await etcd.ranges(comparisons.map { $0.request(at: revision ?? viewpoint.revision) })
-    let found = zip(comparisons, responses).map { $0.subject(in: $1) }
-    for (comparison, kv) in zip(comparisons, found) where refusesMisorder && comparison.misordersNumbers(in: kv) {
-      throw ShellError.badArguments(
-        "\(comparison.text(under: secretPolicy)) compares bytes, which sort these numbers in another order",
-        remedy: "use `number(KEY)` to compare numbers; to compare bytes, use `txn if … then … else fail`")
-    }
-    guard let index = comparisons.indices.first(where: { !comparisons[$0].holds(for: found[$0]) }) else { return nil }
-    let fact = comparisons[index].fact(about: found[index], under: secretPolicy)
-    return (index, comparisons[index].misordersNumbers(in: found[index]) ? fact + ", and is compared as bytes" : fact)
   }
 }

@@ -19,8 +19,16 @@ package struct Comparison {
   /// True for `>=` and `<=`, which only a ``Quantity`` has.
   private var includesEqual = false
 
-  /// The targets that only `assert` has, because etcd compares values as bytes, and can't compare counts.
-  package enum Quantity: String, CaseIterable { case number, count }
+  /// The targets that the client decides, because etcd compares values as bytes, and can't compare counts.
+  package enum Quantity: String, CaseIterable {
+    case number, count
+
+    /// A transaction can't ensure that a count stays the same.
+    init?(_ target: String, isAssertion: Bool) {
+      guard let quantity = Self(rawValue: target), isAssertion || quantity == .number else { return nil }
+      self = quantity
+    }
+  }
 
   package static let targets = ["version", "create", "mod", "value", "lease"]
   package static let signs = ["=", "!=", "<", ">"]
@@ -33,14 +41,14 @@ package struct Comparison {
     self.compare.key = Data(viewpoint.key(Array(compare.key)))
   }
 
-  init(_ words: ArraySlice<Word>, for invocation: Invocation, takesNumbers: Bool = false) async throws {
-    try self.init(words, from: invocation.viewpoint, takesNumbers: takesNumbers)
+  init(_ words: ArraySlice<Word>, for invocation: Invocation, isAssertion: Bool) async throws {
+    try self.init(words, from: invocation.viewpoint, isAssertion: isAssertion)
     try await check(words, for: invocation)
   }
 
-  private init(_ words: ArraySlice<Word>, from viewpoint: Viewpoint, takesNumbers: Bool) throws(ShellError) {
+  private init(_ words: ArraySlice<Word>, from viewpoint: Viewpoint, isAssertion: Bool) throws(ShellError) {
     let typed = try TypedComparison(words)
-    let quantity = takesNumbers ? Quantity(rawValue: typed.target) : nil
+    let quantity = Quantity(typed.target, isAssertion: isAssertion)
     let includesEqual = quantity != nil && [">=", "<="].contains(typed.sign)
     // etcd has neither quantities nor `>=`, so they are kept beside the nearest comparison that it has.
     let target = quantity == nil ? typed.target : "value"
@@ -55,16 +63,16 @@ package struct Comparison {
   }
 
   /// Throws if the comparison is malformed whatever its variables hold.
-  static func checkForm(of words: ArraySlice<Word>, takesNumbers: Bool) throws(ShellError) {
+  static func checkForm(of words: ArraySlice<Word>, isAssertion: Bool) throws(ShellError) {
     guard let first = words.first, words.contains(where: { !$0.valueParts.isEmpty }) else {
-      if takesNumbers, try ClusterComparison(words) != nil { return }
-      _ = try Comparison(words, from: Viewpoint(), takesNumbers: takesNumbers)
+      if isAssertion, try ClusterComparison(words) != nil { return }
+      _ = try Comparison(words, from: Viewpoint(), isAssertion: isAssertion)
       return
     }
     // A variable may supply any other part, so check only a target that was typed.
     guard let typed = try? TypedComparison(words),
       first.valueParts.allSatisfy({ $0.lowerBound > typed.target.utf8.count }),
-      !takesNumbers || (Quantity(rawValue: typed.target) == nil && typed.target != "cluster")
+      Quantity(typed.target, isAssertion: isAssertion) == nil, !isAssertion || typed.target != "cluster"
     else { return }
     do throws(ShellError) {
       // The rest is not quoted, because a check only makes up the values of the variables.
@@ -148,10 +156,20 @@ package struct Comparison {
     quantity == nil ? compare.holds(for: found) : holdsForNumbers(found) ?? false
   }
 
+  var hasQuantity: Bool { quantity != nil }
+
+  /// True for `value(KEY) < 3`.
+  var ordersNumberAsBytes: Bool {
+    !hasQuantity && compare.target == .value && [.less, .greater].contains(compare.result)
+      && Self.number(compare.value) != nil
+  }
+
+  /// True for `number(KEY)` of a key whose value is some other text.
+  func lacksNumber(in found: KeyValue?) -> Bool { hasQuantity && found != nil && holdsForNumbers(found) == nil }
+
   /// True if both sides are numbers that sort differently as bytes, like 10 and 9.
   func misordersNumbers(in found: KeyValue?) -> Bool {
-    guard compare.target == .value, [.less, .greater].contains(compare.result) else { return false }
-    guard let numericResult = holdsForNumbers(found) else { return false }
+    guard ordersNumberAsBytes, let numericResult = holdsForNumbers(found) else { return false }
     return numericResult != holds(for: found)
   }
 
@@ -290,7 +308,7 @@ package struct Comparison {
     default:
       throw ShellError(
         "malformed comparison: \(line)",
-        remedy: "use one of the operators =, !=, < and >; `assert` also has >= and <= for number(KEY) and count(DIR/)")
+        remedy: "use one of the operators =, !=, < and >; number(KEY) and count(DIR/) also take >= and <=")
     }
     func number() throws(ShellError) -> Int64 {
       let text = String(decoding: value, as: UTF8.self)
@@ -324,7 +342,8 @@ package struct Comparison {
       throw ShellError(
         "malformed comparison: \(line) (unknown target \(target))",
         remedy: "the comparison target must be `version`, `create`, `mod`, `value` or `lease`"
-          + (Quantity(rawValue: target) == nil ? "" : "; only `assert` has `\(target)`"))
+          + (["number": "; only `assert` and `txn if` have `number`", "count": "; only `assert` has `count`"][target]
+            ?? ""))
     }
     return compare
   }

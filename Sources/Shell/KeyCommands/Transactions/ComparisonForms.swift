@@ -17,6 +17,6 @@ struct ComparisonForms: CommandOptions {
       if words.contains(where: { !$0.valueParts.isEmpty && error.mayBeAt($0) }) { return }
       throw error
     }
-    for words in comparisons { try Comparison.checkForm(of: words, takesNumbers: isAssertion) }
+    for words in comparisons { try Comparison.checkForm(of: words, isAssertion: isAssertion) }
   }
 }

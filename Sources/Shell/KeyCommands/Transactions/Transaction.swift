@@ -6,7 +6,7 @@ import ShellInput
 import ShellLanguage
 
 extension Command {
-  fileprivate static let interactive = Flag.bool(
+  static let interactive = Flag.bool(
     "interactive", short: "i", "prompt for each of the transaction's three parts, as etcdctl does")
 
   package static let txn = Command(
@@ -19,6 +19,9 @@ extension Command {
       `else` run. Without `if`, the requests always run.
 
         txn if mod(/app/port) = 3 and value(/app/host) != a then put /app/port 8081 ; get /app/host else get /app/port
+
+      On one line, number(KEY) compares numbers as in `assert`, and the transaction is still atomic. value(KEY) refuses
+      numbers that sort differently as bytes.
 
       As in etcdctl, a failed comparison prints FAILURE but exits with status 0. To exit with status 4 and stop a
       script, add `fail` as the last request after `else`. Quote any key or value that is literally `and`, `then`,
@@ -66,12 +69,14 @@ extension Command {
     var reader = TransactionReader(invocation: invocation, document: document)
     if !invocation.words.isEmpty, document == nil {
       let line = try OneLineTransaction(invocation.words)
+      var comparisons: [Comparison] = []
       for words in line.comparisons {
-        request.compare.append(try await Comparison(words, for: invocation).compare)
+        comparisons.append(try await Comparison(words, for: invocation, isAssertion: false))
       }
+      request.compare = comparisons.map(\.compare)
       for words in line.success { request.success.append(try await reader.request(Array(words))) }
       for words in line.failure { request.failure.append(try await reader.request(Array(words))) }
-      return try await invocation.send(request, throwsIfUnmet: line.fail != nil)
+      return try await invocation.send(request, typedWith: comparisons, throwsIfUnmet: line.fail != nil)
     }
     defer { invocation.session.transactionPart = nil }
     invocation.session.transactionPart = .comparisons
@@ -95,36 +100,73 @@ extension Command {
 
 extension Invocation {
   /// Checks, sends and prints a transaction. If `throwsIfUnmet` is true, a comparison that doesn't hold is an error.
-  fileprivate func send(_ request: TxnRequest, throwsIfUnmet: Bool) async throws {
+  ///
+  /// - Parameter comparisons: those of a one-line transaction.
+  fileprivate func send(_ request: TxnRequest, typedWith comparisons: [Comparison] = [], throwsIfUnmet: Bool)
+    async throws
+  {
     let deletesRange = (request.success + request.failure).contains { !$0.requestDeleteRange.rangeEnd.isEmpty }
     let plan = Plan(invocation: self, needsConfirmation: deletesRange)
     if request.mayWrite, !plan.isDryRun, let ban = WriteBan(for: self) {
       throw ban.refusal(of: command, session.mode)
     }
-    // A dry run has only the `simulated` response, and a real run only the `sent` response.
-    let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : nil
     for put in (request.success + request.failure).map(\.requestPut) {
       try await warnIfKubernetesWouldDelete(in: put)
       if !plan.isPreviewed { try await confirmValue(of: put) }
     }
+    var verdict: Verdict?
+    let response: TxnResponse
+    if comparisons.contains(where: \.hasQuantity) {
+      (response, verdict) = try await carryOut(request, deciding: comparisons, by: plan)
+    } else {
+      try await Verdict(on: comparisons.filter(\.ordersNumberAsBytes), for: self).checkNumbers(needsNumbers: true)
+      response = try await carryOut(request, by: plan)
+    }
+    if !plan.isDryRun { try await show(.txn(response)) }
+    guard throwsIfUnmet || (context.wantsAnswer && !context.isForEtcdctl), !response.succeeded else { return }
+    if verdict == nil {
+      // If the `else` requests wrote keys, look for the failed comparison at the revision before their writes.
+      let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }
+      let revision = viewpoint.revision != 0 ? nil : response.header.revision - (hasWritten ? 1 : 0)
+      verdict = try? await Verdict(on: request.comparisons, at: revision, for: self)
+    }
+    let head = "a comparison has failed"
+    throw verdict?.failure(head) ?? ShellError(head, status: ExitStatus.conditionFailed).asNo
+  }
+
+  /// Decides the comparisons here, and sends the chosen requests on the condition that the compared keys are unchanged.
+  private func carryOut(_ request: TxnRequest, deciding comparisons: [Comparison], by plan: Plan) async throws
+    -> (TxnResponse, Verdict?)
+  {
+    let attemptLimit = 100
+    for _ in 0..<attemptLimit {
+      let verdict = try await Verdict(on: comparisons, for: self)
+      try verdict.checkNumbers(needsNumbers: true)
+      var chosen = TxnRequest()
+      chosen.compare = verdict.conditions
+      chosen.success = verdict.holds ? request.success : request.failure
+      var response = try await carryOut(chosen, by: plan)
+      guard response.succeeded else { continue }
+      response.succeeded = verdict.holds
+      return (response, verdict)
+    }
+    throw ShellError(
+      "the transaction was not run",
+      cause: "another client changed a compared key during each of \(attemptLimit) attempts")
+  }
+
+  /// Returns the simulated response in a dry run.
+  private func carryOut(_ request: TxnRequest, by plan: Plan) async throws -> TxnResponse {
+    let simulated = plan.isDryRun ? try await plan.dryRunEtcd.txn(request) : TxnResponse()
     let sent = try await plan.carryOut(request) {
       viewpoint.revision == 0 ? try await etcd.txn(request) : try await readInPast(request)
     }
-    guard let response = simulated ?? sent else { return }
-    if simulated == nil { try await show(.txn(response)) }
-    guard throwsIfUnmet || (context.wantsAnswer && !context.isForEtcdctl), !response.succeeded else { return }
-    // If the `else` requests wrote keys, look for the failed comparison at the revision before their writes.
-    let hasWritten = response.responses.contains { $0.responsePut.hasHeader || $0.responseDeleteRange.deleted > 0 }
-    let comparedRevision = response.header.revision - (hasWritten ? 1 : 0)
-    let unmet = try? await firstUnmet(of: request.comparisons, at: viewpoint.revision != 0 ? nil : comparedRevision)
-    let head = "a comparison has failed"
-    guard let unmet else { throw ShellError(head, status: ExitStatus.conditionFailed).asNo }
-    throw request.comparisons[unmet.index].failure(head, cause: unmet.found, under: secretPolicy)
+    return sent ?? simulated
   }
 
   /// Runs a transaction at a past revision. It compares on the client, because etcd compares only current keys.
   private func readInPast(_ request: TxnRequest) async throws -> TxnResponse {
-    let holds = try await firstUnmet(of: request.comparisons) == nil
+    let holds = try await Verdict(on: request.comparisons, for: self).holds
     var response = try await etcd.txn(.with { $0.success = holds ? request.success : request.failure })
     response.succeeded = holds
     return response
@@ -133,172 +175,4 @@ extension Invocation {
 
 extension TxnRequest {
   fileprivate var comparisons: [Comparison] { compare.map { Comparison($0, from: Viewpoint()) } }
-}
-
-/// Reads the lines of a transaction that follow the command.
-struct TransactionReader {
-  let invocation: Invocation
-  private let input: any LineInput
-  /// The first parse error. It is thrown after all parts are read, so that the remaining lines don't run as commands.
-  private(set) var failure: ShellError?
-
-  /// True if `$NAME` in the lines is a variable. That holds for typed lines, a script's lines and a here-document, but
-  /// not for a data file or after `<<'EOF'`.
-  private let takesVariables: Bool
-
-  /// - Parameter document: the here-document with the lines; nil if they follow the command.
-  init(invocation: Invocation, document: Word?) {
-    let session = invocation.session
-    self.invocation = invocation
-    if let document {
-      input = ScriptReader(name: "here-document", text: document.bytes, line: document.line + 1)
-      takesVariables = document.template != nil
-    } else {
-      input = session.input
-      takesVariables = input.scriptName != nil || (input.person != nil && input.isTyped)
-    }
-  }
-
-  /// - Parameter request: the words before this one.
-  private func filled(_ word: Word, after request: [Word]) throws(ShellError) -> Word {
-    var word = word
-    word.line = input.lineNumber
-    return try invocation.session.expandingVariables(in: word, after: request)
-  }
-
-  /// Throws if anything but comments follows the third part, because it would never run.
-  func refuseFourthPart() async throws {
-    while let line = try await input.nextLine(prompt: "") {
-      if line.trimmed.isEmpty || line.trimmed.first == UInt8(ascii: "#") { continue }
-      throw ShellError(
-        "a transaction has only three parts, and this line begins a fourth",
-        remedy:
-          "remove the extra empty line; empty lines separate the comparisons, success requests and failure requests",
-        status: ExitStatus.invalidInput, at: Word([], line: input.lineNumber))
-    }
-  }
-
-  /// Parses the lines up to the next empty line. If `isLast` is true, the end of a file also ends the part, since the
-  /// last empty line is often omitted.
-  mutating func part<Element>(
-    _ heading: String, isLast: Bool = false, _ parse: ([UInt8], TransactionReader) async throws -> Element
-  ) async throws -> [Element] {
-    let mode = invocation.session.mode
-    if invocation[Command.interactive], mode != .prompt { invocation.announce(heading) }
-    var elements: [Element] = []
-    // True after a typed line failed to parse. The user must then retype it before ending the part, or else the
-    // requests might run without a comparison that guards them.
-    var needsReplacement = false
-    var meter = InputMeter("the transaction")  // Limits the memory that the lines may take.
-    while true {
-      guard let line = try await input.nextLine(prompt: heading + " ") else {
-        if isLast, failure == nil, !input.isTyped { return elements }
-        throw failure
-          ?? ShellError(
-            "the input ended in the \"\(heading)\" part of the transaction",
-            remedy: "end each of the three parts (comparisons, success requests, failure requests) with an empty line",
-            status: ExitStatus.invalidInput)
-      }
-      if line.trimmed.isEmpty {
-        if !needsReplacement { return elements }
-        invocation.console.writeErrorLine("try again, or press Ctrl-C:")
-        continue
-      }
-      if failure != nil || line.trimmed.first == UInt8(ascii: "#") { continue }
-      try meter.add(text: line.count)
-      try meter.addItem()
-      do {
-        elements.append(try await parse(line, self))
-        needsReplacement = false
-      } catch {
-        var error = withoutSecrets(ShellError(any: error), in: line)
-        error.status = ExitStatus.invalidInput
-        error.line = input.lineNumber
-        error.column = error.column ?? 1
-        if mode == .oneShot {
-          // Add the line number, because a one-shot command's errors don't start with a position as a script's do.
-          error.cause = error.cause ?? "in line \(input.lineNumber) of the transaction"
-          throw error
-        }
-        guard input.isTyped else {
-          // At the prompt, the remaining pasted lines are discarded with the command, so it is safe to fail at once.
-          if input.person != nil { throw error }
-          failure = error
-          continue
-        }
-        needsReplacement = true
-        let text = invocation.session.describe(error, isEtcdctlLine: invocation.context.isForEtcdctl)
-        invocation.console.writeErrorLine("Error: \(text)\ntry again, or press Ctrl-C:")
-      }
-    }
-  }
-
-  /// Drops the quoted line from an error if it has a secret. A line that can't be parsed can't be masked in part.
-  private func withoutSecrets(_ error: ShellError, in line: [UInt8]) -> ShellError {
-    let text = String(decoding: line.trimmed, as: UTF8.self)
-    var finder = invocation.session.secretFinder
-    finder.showsValues = invocation.showsSecrets
-    guard invocation.session.program == .etch, finder.holdsSecret("txn \(text)") else { return error }
-    return error.rewording { $0.replacing(": \(text)", with: "") }
-  }
-
-  func comparison(_ line: [UInt8]) throws(ShellError) -> Compare {
-    var words = [Word("put")]  // The key and the value are as secret as those of a `put`.
-    let typed = try Comparison.parse(line, takesVariables: takesVariables) { word throws(ShellError) in
-      let expanded = try filled(word, after: words)
-      words.append(expanded)
-      return expanded
-    }
-    let isFullName = words[1].hasListedName(at: 0)
-    let compare = Comparison(typed, from: isFullName ? Viewpoint() : invocation.viewpoint).compare
-    if compare.target == .value {  // A key that is compared with a secret variable is treated as secret too.
-      invocation.traceComparison(of: compare.key, with: compare.value, from: words.last?.tracedValues ?? [])
-    }
-    return compare
-  }
-
-  func request(_ line: [UInt8]) async throws -> RequestOp {
-    var words: [Word] = []
-    for word in try RequestLine(line, takesVariables: takesVariables).words() {
-      words.append(try filled(word, after: words))
-    }
-    do {
-      return try await request(words, in: String(decoding: line.trimmed, as: UTF8.self))
-    } catch {
-      throw invocation.secretMask(for: words).applied(to: error)
-    }
-  }
-
-  /// Parses a `put`, `get` or `del` with its flags, as if it were a command. Errors quote `line`, by default the words.
-  func request(_ words: [Word], in line: String? = nil) async throws -> RequestOp {
-    let line = line ?? words.map(\.shown).joined(separator: " ")
-    guard words.count >= 2 else { throw ShellError("invalid txn request: \(line)", at: words.first) }
-    guard OneLineTransaction.requests.contains(words[0].text) else {
-      throw ShellError(
-        "invalid txn request: \(line)", remedy: "a transaction can contain only put, get and del", at: words[0])
-    }
-    let parsed = try invocation.session.table.parse(words, globals: [])
-    let nested = try await invocation.nested(parsed)
-    guard nested.filter.isEmpty else {
-      throw ShellError("a pattern or --exclude cannot be part of a transaction", remedy: "use --prefix", at: words[1])
-    }
-    var operation = RequestOp()
-    try Guards(of: invocation.session).checkKeys(of: parsed, mayWrite: parsed.effects.writes)
-    switch words[0].text {
-    case "put":
-      guard nested.words.count == 2 || nested[PutFlags.ignoresValue] else {
-        throw ShellError("invalid txn request: \(line)", remedy: "put needs a key and a value", at: words[0])
-      }
-      for flag in PutFlags.notInTransactions where nested.isGiven(flag) {
-        throw ShellError("put --\(flag.name) cannot be part of a transaction", at: nested.word(of: flag))
-      }
-      operation.requestPut = try await PutOptions(nested).request(for: nested)
-    case "get": operation.requestRange = try GetOptions(nested).request(for: nested)
-    default:
-      let options = try DeleteOptions(nested)
-      if options.isRangeImplied { try nested.warnOfImpliedRange() }
-      operation.requestDeleteRange = options.request(for: nested)
-    }
-    return operation
-  }
 }

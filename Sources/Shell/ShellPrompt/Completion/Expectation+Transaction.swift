@@ -10,7 +10,7 @@ extension CommandTable {
     let keywordIndex = tokens.lastIndex { word in OneLineTransaction.keywords.contains(where: word.isKeyword) }
     let clause = keywordIndex.map { tokens[($0 + 1)...] } ?? tokens[...]
     if let keywordIndex, ["if", "and"].contains(where: tokens[keywordIndex].isKeyword) {
-      return expectation(inComparison: clause, of: Comparison.targets, followedBy: ["and", "then"])
+      return expectation(inComparison: clause, of: Comparison.targets + ["number"], followedBy: ["and", "then"])
     }
     // A request that has begun is completed like the command of the same name.
     if !clause.isEmpty { return expectation(for: parser.role(of: typed, after: clause), typed: typed) }
