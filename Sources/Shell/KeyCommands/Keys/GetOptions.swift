@@ -95,8 +95,7 @@ enum GetFlags {
   static let order = Flag.choice("order", of: Order.self, "the direction in which to sort") { "bad sort order \($0)" }
   static let target = Flag.choice("sort-by", of: Target.self, "the field to sort by") { "bad sort target \($0)" }
   static let keysOnly = Flag.bool("keys-only", "print only the keys, without their values")
-  static let countOnly = Flag.bool(
-    "count-only", "print only the number of keys (in a script, requires -w fields, json or ndjson)")
+  static let countOnly = Flag.bool("count-only", "print only the number of keys")
   static let minModRevision = Flag.integer("min-mod-rev", "omit keys modified before this revision")
   static let maxModRevision = Flag.integer("max-mod-rev", "omit keys modified after this revision")
   static let minCreateRevision = Flag.integer("min-create-rev", "omit keys created before this revision")

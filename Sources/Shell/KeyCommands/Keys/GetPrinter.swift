@@ -38,9 +38,10 @@ struct GetPrinter {
     // `put` would store the newline that --print-value-only adds to binary data.
     let feedsValueToPut = isSimple && options.printsValueOnly && invocation.context.feedsPut
 
-    // Print the count alone in JSON or for a person. Otherwise it requires -w fields, as in etcdctl.
-    let reportsInJSON = invocation.printsFields
-    if options.content == .count, reportsInJSON || (isSimple && invocation.personReadsMessages) {
+    // etcdctl prints a count only with -w fields.
+    let isForEtcdctl =
+      invocation.audience == .etcdctl || (invocation.context.isForEtcdctl && !invocation.personReadsMessages)
+    if options.content == .count, invocation.printsFields || (isSimple && !isForEtcdctl) {
       form = .count
     } else if invocation.format == .table, invocation.conventions.extendsArguments {
       form = .table

@@ -11,8 +11,7 @@ extension Command {
     details: """
       After `cd /app`, the key `port` means /app/port. A key that begins with a slash is always absolute. Use `cd ..`
       to go to the parent directory and `cd -` to return to the previous one. Without an argument, cd returns to the
-      top level, where keys are used exactly as typed. At the prompt, `cd /app` and then `cd ..` takes you back to
-      where you started: the top level, or the directory /.
+      top level, where keys are used exactly as typed.
       """,
     examples: ["put /app/port 8080", "cd /app", "get port", "cd"], place: .session
   ) { invocation in

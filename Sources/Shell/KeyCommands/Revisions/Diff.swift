@@ -35,7 +35,9 @@ extension Command {
         diff /app/port@3 /app/port@5
 
       At the prompt, you can use a time instead of a revision: `diff --prefix /app/ 5m` shows the changes of the last
-      five minutes. You can also compare two directories there, as in `diff -r /config/prod /config/staging`.
+      five minutes.
+
+      To compare two directories, write `diff -r /config/prod /config/staging`, or end both names with a slash.
 
       Use --with to compare the cluster with any source that `import` can read. If you specify a key, directory or
       pattern, the source is shown as the old version and the cluster as the new version:
@@ -83,7 +85,7 @@ extension Command {
     }
     let comparer = Comparer(invocation: invocation)
     let (old, new) = try await comparer.sides(isPrefix: invocation.selectsMany)
-    if invocation.selectsMany {
+    if try await comparer.comparesPrefixes(old, new) {
       return try await comparer.showPrefixDifferences(old, new, keysOnly: invocation[keysOnly])
     }
     return try await comparer.showKeyDifference(old, new)
@@ -91,20 +93,25 @@ extension Command {
 }
 
 extension Comparer {
+  /// Two names with a final slash are directories, unless a key has one of these names.
+  fileprivate func comparesPrefixes(_ old: Side, _ new: Side) async throws -> Bool {
+    if invocation.selectsMany { return true }
+    guard old.key != new.key, [old, new].allSatisfy({ $0.key.last == DirectoryPath.separator }) else { return false }
+    let requests = [old, new].map { side in
+      RangeRequest(KeyRange(key: side.key), at: side.revision) { $0.countOnly = true }
+    }
+    return try await invocation.etcd.ranges(requests).allSatisfy { $0.count == 0 }
+  }
+
   /// Compares one prefix at two revisions, or two prefixes. Returns true if they differ.
   fileprivate func showPrefixDifferences(_ old: Side, _ new: Side, keysOnly: Bool) async throws -> Bool {
     let differences = Differences(invocation)
     if old.key != new.key, invocation.isPattern(at: 0) {
       throw ShellError.badArguments("a pattern can only be compared at two revisions", at: invocation.words[1])
     }
-    if old.key != new.key, invocation.expandsPatterns {
+    if old.key != new.key {
       try await reportIfOnePrefixIsEmpty(old, new)
       return try await showDifferences(betweenPrefixes: old, new, keysOnly: keysOnly)
-    }
-    guard old.key == new.key else {
-      throw ShellError.badArguments(
-        "--prefix compares one prefix at two revisions; it cannot compare two different prefixes",
-        remedy: "two prefixes can be compared at the prompt, or after `:set patterns on`", at: invocation.words[1])
     }
     var changes = KeyChanges(
       KeyRange(prefix: invocation.prefix(at: 0)), invocation.filter, on: invocation.etcd, from: old.revision,
@@ -196,7 +203,7 @@ struct Comparer {
     if typed.last == DirectoryPath.separator { typed = typed.dropLast() }
     let path = String(decoding: typed, as: UTF8.self)
     let isLocalFile = PeekedFile.exists(path) && !PeekedFile.exists(path + "/.")  // Only a directory contains ".".
-    if invocation.session.mode != .oneShot {
+    if invocation.session.mode != .oneShot || invocation.selectsMany {
       if isLocalFile {
         throw .badArguments(text, remedy: "to compare with the local file, use `--with \(Quoting.name(typed))`")
       }

@@ -11,7 +11,7 @@ extension Command {
       This command exists for scripts written for etcdctl v2. You do not need to create directories: /app/ exists as
       soon as it contains a key. Fails with error 105 and exit status 4 if a directory or key with this name exists.
 
-      The prompt remembers the name until you exit or use `rmdir`, so that `cp` and `mv` treat it as a directory.
+      etch remembers the name until it exits or you use `rmdir`, so that `cp` and `mv` treat it as a directory.
       """,
     examples: ["mkdir /new"], effects: .readsKeys
   ) { invocation in
@@ -22,9 +22,9 @@ extension Command {
     if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name)
     }
-    guard invocation.isTypedAtPrompt else { return }
     let prefix = DirectoryPath.prefix(of: directory)
     invocation.session.declaredDirectories.insert(prefix)
+    guard invocation.isTypedAtPrompt else { return }
     invocation.console.writeErrorLine(
       "etcd has no empty directories; \(Quoting.name(prefix)) will appear when you put, copy or move a key into it")
   }

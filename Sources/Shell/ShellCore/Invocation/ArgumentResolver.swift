@@ -15,10 +15,13 @@ struct ArgumentResolver: Sendable {
   /// True if `-r` becomes `--prefix`. `rm` and `ls` declare their own `-r`, which keeps its meaning from etcdctl v2.
   private let turnsDirectoryIntoPrefix: Bool
 
+  private let takesDestination: Bool
+
   /// True if the command takes `--rev` or `-r`.
   let hasFlagsToResolve: Bool
 
-  init(own: [Flag], all: [Flag]) {
+  init(_ parameters: [Parameter], own: [Flag], all: [Flag]) {
+    takesDestination = parameters.last?.use == .receives
     let takesDirectory = all.hasScope(Scope.directory.flag)
     takesRevision = all.contains { $0.role == .revision }
     turnsDirectoryIntoPrefix = takesDirectory && !own.hasScope(Scope.directory.flag)
@@ -38,6 +41,7 @@ struct ArgumentResolver: Sendable {
     }
     if typed.mayHavePatterns { invocation = try await invocation.resolvingTypedKeys(isNested: isNested) }
     invocation = resolvingDirectories(in: invocation)
+    if takesDestination { invocation.resolveDeclaredDirectory() }
     if let loop = RunningLoop.current, !isNested { try await invocation.spareExcludedKeys(of: loop) }
     return invocation
   }
@@ -98,6 +102,14 @@ extension Invocation {
   var ownArgumentIndices: Range<Int> {
     guard command.syntax == .programAfterDashes, let wordsBeforeDashes else { return words.indices }
     return 0..<wordsBeforeDashes
+  }
+
+  /// When one key is copied or moved, a destination that `mkdir` has declared is a directory, even without keys.
+  fileprivate mutating func resolveDeclaredDirectory() {
+    guard !selectsMany, let directory = words.last.map({ DirectoryPath.prefix(of: $0.data) }),
+      session.declaredDirectories.contains(directory)
+    else { return }
+    words[words.count - 1].bytes = Array(directory)
   }
 
   fileprivate func revisionFromFlag(at word: Word) async throws -> Int64 {

@@ -185,10 +185,7 @@ extension CommandTable.Parsed {
       let split = mayHaveRevision ? word.splitAtRevision(withTimes: isAtPrompt) : nil
       let name = split?.key ?? word.bytes
       let isDirectory = kind == .directory && !flags[Scope.prefix]
-      var resolved = isDirectory ? viewpoint.directory(name) : viewpoint.key(name)
-      // At the prompt, `..` from /app/ returns to the top level instead of `/`, unless the user came through `/`.
-      let goesUpToSlash = isDirectory && resolved == [DirectoryPath.separator] && name.starts(with: "..".utf8)
-      if isAtPrompt, goesUpToSlash, !viewpoint.cameFromSlash { resolved = [] }
+      let resolved = isDirectory ? viewpoint.directory(name) : viewpoint.key(name)
       word.rewrite(to: resolved + word.bytes[name.count...])
       return word
     }

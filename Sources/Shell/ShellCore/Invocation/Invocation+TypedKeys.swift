@@ -59,10 +59,6 @@ extension Invocation {
       }
     }
     if use == .readsOne, invocation.isPattern(at: index) { try await invocation.useOnlyMatch(at: index) }
-    // When one key is copied or moved, a destination that `mkdir` has declared is a directory, even without keys.
-    if use == .receives, !selectsMany, session.declaredDirectories.contains(DirectoryPath.prefix(of: word.data)) {
-      invocation.words[index].bytes = Array(DirectoryPath.prefix(of: word.data))
-    }
     return invocation
   }
 

@@ -215,7 +215,7 @@ package final class Session: Sendable {
 
   var isDirectoryInDoubt: Bool { state.withLock { $0.isDirectoryInDoubt } }
 
-  /// The directories named by `mkdir` at the prompt, with their slashes. etcd can't store an empty directory.
+  /// The directories named by `mkdir`, with their slashes. etcd can't store an empty directory.
   package var declaredDirectories: Set<Data> {
     get { state.withLock { $0.declaredDirectories } }
     set { state.withLock { $0.declaredDirectories = newValue } }

@@ -11,11 +11,7 @@ import ShellLanguage
 ///     /app/       ../web      /web
 package struct Viewpoint: Sendable, Equatable {
   /// The current directory with its trailing slash. It is empty at the top level, which unlike `/` covers all keys.
-  package var directory: [UInt8] = [] {
-    didSet { if directory.count <= 1 { cameFromSlash = !directory.isEmpty } }  // At `/` or at the top level.
-  }
-  /// True if the user reached the current directory through `/`. This decides whether `..` leads to `/` or the top.
-  private(set) var cameFromSlash = false
+  package var directory: [UInt8] = []
   /// The line of a `cd` that has failed in a script, so that ``directory`` is not the one that later lines expect.
   var lineOfFailedChange: Int?
   /// The revision to read; 0 for the newest.

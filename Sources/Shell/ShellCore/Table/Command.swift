@@ -134,7 +134,7 @@ package final class Command: Sendable {
     self.arityMessage = arityMessage
     self.listsItems = listsItems
     self.optionsType = optionsType
-    let resolver = ArgumentResolver(own: ownFlags, all: self.flags)
+    let resolver = ArgumentResolver(parameters, own: ownFlags, all: self.flags)
     self.resolver = resolver
     self.run = run
     if let plainWrite, resolver.hasFlagsToResolve {

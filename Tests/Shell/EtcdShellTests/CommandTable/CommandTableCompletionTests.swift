@@ -183,8 +183,8 @@ struct CommandTableCompletionTests {
       ("watch /h/[id] &", #"/h/\[id]"#),
       ("diff /app/ @2", "run: diff -r /app/ 2"), ("diff /app/ /ap/", "there are no keys under /ap/"),
       ("diff /app/timeout /x", "there is no key /x"), ("diff /app/ /etc/passwd", "--with /etc/passwd"),
-      ("get /app/timeout;", "port /app/timeout"), ("cd /app; cd ..; put top 1", "created top"),
-      ("cd /; cd app; cd ..; put top 1", "created /top"), ("ls -l /locks/report", "TTL"),
+      ("get /app/timeout;", "port /app/timeout"), ("cd /app; cd ..; put top 1", "created /top"),
+      ("ls -l /locks/report", "TTL"),
       ("put job/abc '' --lease abc; cd /app; locks", "means another lock"),
       (#"put /h/i\@2 1; get /h/i@2"#, #"using the key /h/i\@2"#), ("role add 'a b'; role list", #"a\ b"#),
     ])
