@@ -3,8 +3,31 @@ import ShellCore
 import ShellLanguage
 import ShellSyntax
 
-/// One run of a list or block in a script. Each command takes the same path as a line of its own.
-struct BlockRun {
+/// Runs the commands of a block, each as it runs a line of its own. An error that it throws ends the block.
+package protocol BlockHost {
+  var session: Session { get }
+
+  mutating func run(_ step: Block.Step) async throws -> StepResult
+  /// Called before the block does something by itself on the statement's line.
+  mutating func reach(_ statement: Statement) throws
+  /// Returns only if the block may continue after the error.
+  mutating func fail(with error: any Error, in statement: Statement) throws
+  /// The error to throw for a failure after which nothing may run.
+  mutating func stop(at error: any Error, in statement: Statement) -> any Error
+  /// Returns false to leave the loop to the caller.
+  func takeOver(loop: Block) async throws -> Bool
+  /// Called before the first round of a loop. `items` is nil for `while` and `until`.
+  mutating func approve(loopOver items: (all: AnySequence<Item>, count: Int)?) async throws
+}
+
+package enum StepResult {
+  case done, no(ShellError)
+  /// An error has been reported.
+  case failed
+}
+
+/// One run of a list or block.
+package struct BlockRun<Host: BlockHost> {
   /// How a part of the block has ended.
   private enum End {
     case yes
@@ -12,30 +35,30 @@ struct BlockRun {
     /// An error has been reported, after which the script continues.
     case failed
     case leaveLoop, nextRound
-    case stop
   }
 
-  let runner: ScriptRunner
-  var runbook: Runbook
-  var outcome: ScriptRunner.Outcome
+  package private(set) var host: Host
   /// The status of the last command if it has answered "no". A bare `exit` passes it on, as in Bash.
-  var statusOfNo: Int32?
+  private var statusOfNo: Int32?
 
-  private var session: Session { runner.session }
+  private var session: Session { host.session }
   private var heldWrites: HeldWrites { HeldWrites(session: session) }
 
-  mutating func run(whole block: Block) async throws(ExitRequest) { _ = try await run(block) }
+  package init(in host: Host) { self.host = host }
 
-  private mutating func run(_ block: Block) async throws(ExitRequest) -> End {
+  package mutating func run(whole block: Block) async throws { _ = try await run(block) }
+
+  private mutating func run(_ block: Block) async throws -> End {
     switch block {
     case .command(let step): return try await run(step)
     case .sequence(let blocks):
       var end = End.yes
       for block in blocks {
         end = try await run(block)
-        if case .yes = end { continue }
-        if case .no = end { continue }  // Only a condition's last command decides.
-        guard case .failed = end else { return end }
+        switch end {
+        case .leaveLoop, .nextRound: return end
+        case .yes, .no, .failed: continue  // Only a condition's last command decides.
+        }
       }
       return end
     case .chain(let first, let others): return try await run(first, followedBy: others)
@@ -57,38 +80,38 @@ struct BlockRun {
       }
       if otherwise == nil { statusOfNo = nil }
       return try await run(otherwise ?? .sequence([]))
-    case .whileLoop(let word, let condition, let body): return try await run(body, while: condition, at: word)
-    case .forLoop(let word, let name, let list, let body): return try await run(body, for: name, in: list, at: word)
+    case .whileLoop(let word, let condition, let body):
+      if try await !host.takeOver(loop: block) { try await run(body, while: condition, at: word) }
+    case .forLoop(let word, let name, let list, let body):
+      if try await !host.takeOver(loop: block) { try await run(body, for: name, in: list, at: word) }
     case .leaveLoop: return .leaveLoop
     case .nextRound: return .nextRound
     }
+    statusOfNo = nil
+    return .yes
   }
 
   // MARK: Commands and chains
 
-  private mutating func run(_ step: Block.Step) async throws(ExitRequest) -> End {
-    if let stop = interruption(at: step.statement) { return stop }
+  private mutating func run(_ step: Block.Step) async throws -> End {
+    try checkCancellation(at: step.statement)
     let earlierStatus = statusOfNo.take()
-    let result: ScriptRunner.StepResult
     do {
-      result = try await runner.run(step, &runbook, &outcome)
-    } catch {
-      guard !error.isGiven, let earlierStatus else { throw error }
-      throw ExitRequest(status: earlierStatus)
-    }
-    if case .no(let error) = result { statusOfNo = error.status }
-    // What depends on the answer may guard the later lines, so an error in its place stops even `keep-going`.
-    if case .failed = result, step.wantsAnswer { outcome.isOver = true }
-    if outcome.isOver { return .stop }
-    switch result {
-    case .done: return .yes
-    case .no(let error): return .no(error, step)
-    case .failed: return .failed
+      switch try await host.run(step) {
+      case .done: return .yes
+      case .failed: return .failed
+      case .no(let error):
+        statusOfNo = error.status
+        return .no(error, step)
+      }
+    } catch var request as ExitRequest where !request.isGiven && (request.status ?? 0) == ExitStatus.success {
+      request.status = earlierStatus ?? request.status
+      throw request
     }
   }
 
-  private mutating func run(_ first: Block, followedBy others: [(sign: Separator.Kind, block: Block)])
-    async throws(ExitRequest) -> End
+  private mutating func run(_ first: Block, followedBy others: [(sign: Separator.Kind, block: Block)]) async throws
+    -> End
   {
     var end = try await run(first)
     for (sign, block) in others {
@@ -101,105 +124,74 @@ struct BlockRun {
     guard case .no(let error, let step) = end, step.statement.position != .condition else { return end }
     // `[ … ] && COMMAND` is how people write a short `if`. After any other command, a "no" is a failure.
     if ["[", "test"].contains(step.statement.words[0].text) { return .yes }
-    return fail(with: error, in: step.statement)
+    try host.fail(with: error, in: step.statement)
+    return .failed
   }
 
-  private mutating func fail(with error: any Error, in statement: Statement, isFatal: Bool = false) -> End {
-    runner.end(statement, with: runner.explained(error), &outcome)
-    if isFatal { outcome.isOver = true }
-    return outcome.isOver ? .stop : .failed
-  }
-
-  /// Ends the script after Ctrl-C or a lost lock, which a command without a request wouldn't notice.
-  private mutating func interruption(at statement: @autoclosure () -> Statement) -> End? {
-    guard Task.isCancelled else { return nil }
-    runner.end(statement(), with: session.script.haltReason ?? ShellError(any: CancellationError()), &outcome)
-    outcome.isOver = true
-    return .stop
+  /// Ends the block after Ctrl-C or a lost lock, which a command without a request wouldn't notice.
+  private mutating func checkCancellation(at statement: @autoclosure () -> Statement) throws {
+    if Task.isCancelled { throw host.stop(at: CancellationError(), in: statement()) }
   }
 
   // MARK: Loops
 
-  private mutating func run(_ body: Block, while condition: Block, at word: Word) async throws(ExitRequest) -> End {
+  private mutating func run(_ body: Block, while condition: Block, at word: Word) async throws {
     let header = Statement(words: [word], line: word.line)
     let isDryRun = session.settings.writes.isDryRun
     if isDryRun, body.waits, body.parts.allSatisfy(\.isPartOfWait) {
-      session.script.reach(line: word.line, of: runner.reader.name)
-      heldWrites.skipWaitingLoop()
-      return .yes
+      try host.reach(header)
+      return heldWrites.skipWaitingLoop()
     }
-    return try await grouping(as: word) { run throws(ExitRequest) in
+    try await host.approve(loopOver: nil)
+    // The keys of a dry run don't change while it waits.
+    let waitsInVain = isDryRun && body.waits
+    try await session.withWriteLog { $0.journal }.grouping(as: word.text) {
       while true {
-        let skippedCount = run.session.script.skippedSteps.count
-        switch try await run.run(condition) {
-        case .yes: break
-        case .no: return .yes
-        case let end: return end
+        let skippedCount = session.script.skippedSteps.count
+        guard case .yes = try await run(condition) else { return }
+        if !waitsInVain, case .leaveLoop = try await run(body) { return }
+        if waitsInVain || session.script.skippedSteps.count > skippedCount {
+          throw host.stop(at: heldWrites.unknownCourse("when the loop ends", at: word), in: header)
         }
-        // The keys of a dry run don't change while it waits.
-        let waitsInVain = isDryRun && body.waits
-        if !waitsInVain, let end = try await run.runRound(of: body) { return end }
-        guard waitsInVain || run.session.script.skippedSteps.count > skippedCount else { continue }
-        let error = run.heldWrites.unknownCourse("when the loop ends", at: word)
-        return run.fail(with: error, in: header, isFatal: true)
       }
     }
   }
 
-  private mutating func run(_ body: Block, for name: String, in list: [Block.ListWord], at word: Word)
-    async throws(ExitRequest) -> End
-  {
+  private mutating func run(_ body: Block, for name: String, in list: [Block.ListWord], at word: Word) async throws {
     var parts: [AnySequence<Item>] = []
+    var count = 0
     var exclusions: [ListingExclusions] = []
     for entry in list {
       switch entry {
       case .numbers(let first, let last):
         parts.append(AnySequence(stride(from: first, through: last, by: first <= last ? 1 : -1).lazy.map(Item.init)))
+        count += abs(last - first) + 1
       case .text(let step):
-        guard runner.begin(step.statement, &outcome) else { return .stop }
+        try host.reach(step.statement)
         let line = session.line(step.statement)
         do {
           let found = try await session.items(in: line)
           parts.append(AnySequence(found.items))
+          count += found.items.count
           if let own = found.exclusions { exclusions.append(own) }
         } catch {
-          return fail(with: line.masked(error, in: session), in: step.statement, isFatal: true)
+          throw host.stop(at: line.masked(error, in: session), in: step.statement)
         }
       }
     }
+    let items = AnySequence(parts.joined())
+    try await host.approve(loopOver: (items, count))
     let loop = RunningLoop(of: name, exclusions: exclusions, runsFile: true)
-    return try await grouping(as: word, within: loop) { run throws(ExitRequest) in
-      for item in parts.joined() {
-        if let stop = run.interruption(at: Statement(words: [word], line: word.line)) { return stop }
-        run.session.changeVariables { $0.bind(name, to: item) }
-        loop.begin(item)
-        if let end = try await run.runRound(of: body) { return end }
-      }
-      return .yes
-    }
-  }
-
-  /// Returns how the loop ends; nil if it continues.
-  private mutating func runRound(of body: Block) async throws(ExitRequest) -> End? {
-    switch try await run(body) {
-    case .leaveLoop: .yes
-    case .stop: .stop
-    case .yes, .no, .failed, .nextRound: nil
-    }
-  }
-
-  /// Runs a loop, whose writes `undo` reverts together.
-  private mutating func grouping(
-    as word: Word, within loop: RunningLoop? = nil, _ rounds: (inout BlockRun) async throws(ExitRequest) -> End
-  ) async throws(ExitRequest) -> End {
-    var result = Result<End, ExitRequest>.success(.yes)
-    await session.withWriteLog { $0.journal }.grouping(as: word.text) {
-      await RunningLoop.$current.withValue(loop ?? RunningLoop.current) {
-        do throws(ExitRequest) { result = .success(try await rounds(&self)) } catch { result = .failure(error) }
+    try await session.withWriteLog { $0.journal }.grouping(as: word.text) {
+      try await RunningLoop.$current.withValue(loop) {
+        for item in items {
+          try checkCancellation(at: Statement(words: [word], line: word.line))
+          session.changeVariables { $0.bind(name, to: item) }
+          loop.begin(item)
+          if case .leaveLoop = try await run(body) { return }
+        }
       }
     }
-    statusOfNo = nil
-    return try result.get()
   }
 }
 

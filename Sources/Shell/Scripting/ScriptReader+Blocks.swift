@@ -6,7 +6,7 @@ extension ScriptReader {
   /// Reads the rest of the list or block that a statement begins. Nil if the statement is a single command.
   ///
   /// After an error, it isn't known which of the next lines were meant to be conditional, so none of them may run.
-  func block(beginningWith first: Statement, _ blocks: BlockReader) async throws -> Block? {
+  package func block(beginningWith first: Statement, _ blocks: BlockReader) async throws -> Block? {
     var blocks = blocks
     var line = first
     while true {

@@ -8,7 +8,7 @@ import ShellSyntax
 import ShellTerminal
 
 /// Runs a script's statements in order, and reports where one failed.
-package struct ScriptRunner {
+package struct ScriptRunner: Sendable {
   package let session: Session
   package let reader: ScriptReader
   /// Lets Ctrl-C end only the current statement. If nil, Ctrl-C ends the process.
@@ -43,17 +43,14 @@ package struct ScriptRunner {
     isBatched = session.settings.writes == .batched && RunningLoop.current?.hasExclusions != true
   }
 
-  enum StepResult { case done, no(ShellError), failed }
-
   struct Outcome {
     /// The status of the first failure.
     var status = ExitStatus.success
     var isOver = false
-    /// True after a refused line that ends with `&&`, `||` or `|`.
-    var skipsNextLine = false
     var isInEtcdctlLine = false
     /// True while a list or block runs, which gets a single frame.
     var isInBlock = false
+    var failureInBlock: ShellError?
   }
 
   /// - Returns: the status of the first failure, or success.
@@ -79,19 +76,17 @@ package struct ScriptRunner {
         warnOfEncoding(onLine: number, in: statement, &outcome)
         if outcome.isOver { continue }
       }
-      if outcome.skipsNextLine {
-        skip(continuation: statement, &runbook, &outcome)
-      } else if let line = session.plainLine(statement) {
+      if let line = session.plainLine(statement) {
         runbook.mayPrecedePassword = false
         if isBatched, await add(line, to: &batch, &outcome) { continue }
         guard !outcome.isOver, begin(statement, &outcome) else { continue }
         echo(line)
         try await run(line, pasted: nil, &outcome)
-      } else if interrupts == nil, let blocks = BlockReader(for: statement, session.parser) {
+      } else if interpreter == nil, let blocks = BlockReader(for: statement, session.parser) {
         await send(&batch, &outcome)
         if !outcome.isOver { try await runBlock(beginningWith: statement, blocks, &runbook, &outcome) }
       } else {
-        // The prompt's interpreter splits `a && b` into commands, and classifies each of them itself.
+        // The prompt's interpreter reads lists and blocks, and classifies each command itself.
         let (line, kind) = interpreter == nil ? runbook.read(statement) : (session.line(statement), .own)
         if isBatched, case .own = kind, await add(line, to: &batch, &outcome) { continue }
         if !batch.isEmpty { await send(&batch, &outcome) }
@@ -101,62 +96,8 @@ package struct ScriptRunner {
     return outcome.status
   }
 
-  private func runBlock(
-    beginningWith first: Statement, _ blocks: BlockReader, _ runbook: inout Runbook, _ outcome: inout Outcome
-  ) async throws(ExitRequest) {
-    let block: Block?
-    do {
-      block = try await reader.block(beginningWith: first, blocks)
-    } catch {
-      end(first, with: session.script.haltReason ?? error, &outcome)
-      return outcome.isOver = true
-    }
-    guard let block else {
-      let (line, kind) = runbook.read(first)
-      try await admitAndRun(first, as: line, of: kind, &runbook, &outcome)
-      return
-    }
-    // Even from a pipe, a block with a mistake doesn't run in part.
-    if let (error, statement) = await ScriptCheck(before: session).mistake(in: block, runbook, readBy: reader) {
-      end(statement, with: error, &outcome)
-      let lines = block.steps.map { runbook.read($0.statement).line }
-      lines.forEach(session.recordFailure)
-      if block.steps.contains(where: \.wantsAnswer)
-        || lines.contains(where: { $0.decidesNextLines || $0.isRefusedGuard })
-      {
-        outcome.isOver = true
-      }
-      return
-    }
-    var run = BlockRun(runner: self, runbook: runbook, outcome: outcome)
-    run.outcome.isInBlock = true
-    run.outcome.status = ExitStatus.success
-    defer {
-      let status = run.outcome.status
-      runbook = run.runbook
-      outcome.isOver = run.outcome.isOver
-      if outcome.status == ExitStatus.success { outcome.status = status }
-      showFrame(of: first, status == ExitStatus.success ? nil : session.script.lastFailure, outcome)
-    }
-    do {
-      try await run.run(whole: block)
-    } catch var request {
-      if !request.isGiven, outcome.status != ExitStatus.success { request.status = outcome.status }
-      throw request
-    }
-  }
-
-  /// Runs a command of a list or block.
-  func run(_ step: Block.Step, _ runbook: inout Runbook, _ outcome: inout Outcome) async throws(ExitRequest)
-    -> StepResult
-  {
-    let (line, kind) = runbook.read(step.statement)
-    return try await admitAndRun(
-      step.statement, as: step.wantsAnswer ? line.asked : line, of: kind, step: step, &runbook, &outcome)
-  }
-
   @discardableResult
-  private func admitAndRun(
+  func admitAndRun(
     _ statement: Statement, as line: Line, of kind: LineKind, step: Block.Step? = nil, _ runbook: inout Runbook,
     _ outcome: inout Outcome
   ) async throws(ExitRequest) -> StepResult {
@@ -170,27 +111,25 @@ package struct ScriptRunner {
     outcome.isInEtcdctlLine = kind.isForEtcdctl
     defer {
       outcome.isInEtcdctlLine = false
-      if interrupts == nil, line.isRefusedGuard { outcome.isOver = true }
+      if interpreter == nil, line.isRefusedGuard { outcome.isOver = true }
     }
-    let isContinued = interpreter == nil && line.endsInOperator
     let lastInputLine = reader.lineNumber
     do {
       if interpreter == nil, try await !runbook.admit(line, of: kind) {
         end(statement, with: nil, &outcome)
         return .done
       }
-      try step?.check(line)
+      try step?.checkInput(of: line)
+      try step?.checkAnswer(of: line)
       if step?.statement.position == .condition, case .success(let parsed) = line.command {
         try await session.refuseLocalFile(in: parsed)
       }
     } catch {
-      outcome.skipsNextLine = isContinued
       if !isStartupFile { session.recordFailure(of: line) }
       end(statement, with: line.masked(explained(error), in: session), &outcome)
       if !outcome.isOver, step == nil { await session.skipPassword(after: line, lastInputLine: lastInputLine) }
       return .failed
     }
-    if case .failure = line.command { outcome.skipsNextLine = isContinued }
     let result = try await run(line, pasted: kind.pasted, as: step, &outcome)
     var mayLeavePassword = session.settings.writes.isDryRun
     if case .failed = result { mayLeavePassword = true }
@@ -198,19 +137,6 @@ package struct ScriptRunner {
       await session.skipPassword(after: line, lastInputLine: lastInputLine)
     }
     return result
-  }
-
-  /// Skips a statement that continues a refused line, as after a trailing `&&`.
-  private func skip(continuation statement: Statement, _ runbook: inout Runbook, _ outcome: inout Outcome) {
-    let line = runbook.read(statement).line
-    outcome.skipsNextLine = line.endsInOperator
-    guard begin(statement, &outcome) else { return }
-    if !isStartupFile { session.recordFailure(of: line) }
-    var error = ShellError.badArguments("this line was skipped because it continues a refused line")
-    let endsScript = line.decidesNextLines || line.isRefusedGuard
-    if endsScript { error.cause = Self.restWasNotRun }
-    end(statement, with: error, &outcome)
-    if endsScript { outcome.isOver = true }
   }
 
   /// Adds the line to the batch. If the line has to run on its own, sends the batch instead and returns false.
@@ -249,7 +175,6 @@ package struct ScriptRunner {
       outcome.isOver = true
     } catch {
       await send(&batch, &outcome)
-      outcome.skipsNextLine = false
       let error = session.script.haltReason.map { $0.with(cause: Self.restWasNotRun) } ?? ShellError(any: error)
       if !outcome.isOver { end(Statement(words: [], line: error.line ?? reader.nextLineNumber), with: error, &outcome) }
     }
@@ -359,7 +284,7 @@ package struct ScriptRunner {
     if let failure = error as? ExitAfterReport {
       if outcome.status == ExitStatus.success { outcome.status = failure.status }
       let summary = ShellError(failure.summary.message, status: failure.status)
-      if outcome.isInBlock { session.script.lastFailure = summary }
+      outcome.failureInBlock = summary
       showFrame(of: statement, summary, outcome)
     } else {
       report(ShellError(any: error), in: statement, &outcome)
@@ -372,12 +297,13 @@ package struct ScriptRunner {
     let text = session.describe(error, isEtcdctlLine: outcome.isInEtcdctlLine).drop { $0 == " " }
     session.console.writeErrorLine(errorPrefix(error, statement) + text)
     session.script.lastFailure = error
+    outcome.failureInBlock = error
     if outcome.status == ExitStatus.success { outcome.status = error.status }
   }
 
   /// Prints a frame: a JSON line with the status, which tells a program that drives the script that a command's output
   /// has ended. A sourced file counts as one command, so its lines get no frames.
-  private func showFrame(of statement: Statement, _ error: ShellError?, _ outcome: Outcome) {
+  func showFrame(of statement: Statement, _ error: ShellError?, _ outcome: Outcome) {
     guard !outcome.isInBlock, session.showsFrames, session.mode == .script, !isSourced else { return }
     func text(_ text: String?) -> Records.Field { text.map { .text(String($0.drop { $0 == " " })) } ?? .nothing }
     let frame: Record = [
@@ -393,21 +319,26 @@ package struct ScriptRunner {
     if pasted != nil {
       return try await Runbook(in: session).runAtTopLevel { try await run(line, pasted: nil) }
     }
-    guard let interrupts else { return try await session.run(line, on: output) }
-    let session = session
-    let canceller = TaskCanceller<Void, any Error>()
+    guard interrupts != nil else { return try await session.run(line, on: output) }
+    try await interruptibly { [session, interpreter] in
+      if let interpreter { return try await interpreter(line.statement) }
+      try await session.run(line, on: nil)
+    }
+  }
+
+  /// Lets Ctrl-C cancel the work, if the runner has ``interrupts``. Returns nil if the work has failed for that reason.
+  @discardableResult
+  func interruptibly<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws -> Value? {
+    guard let interrupts else { return try await work() }
+    let canceller = TaskCanceller<Value, any Error>()
     do {
-      try await interrupts.handling(canceller.cancel) {
-        try await canceller.start {
-          Task(executorPreference: session.node.executor) { [interpreter] in
-            if let interpreter { return try await interpreter(line.statement) }
-            try await session.run(line, on: nil)
-          }
-        }.value
+      return try await interrupts.handling(canceller.cancel) {
+        try await canceller.start { Task(executorPreference: session.node.executor, operation: work) }.value
       }
     } catch {
       guard canceller.isCancelled else { throw error }
       session.console.writeErrorLine("")  // The terminal has left the cursor after its ^C.
+      return nil
     }
   }
 
@@ -421,18 +352,15 @@ package struct ScriptRunner {
 }
 
 extension Line {
-  /// True for a refused line that opens a block or has an `exit`, such as `case … in`. Even with `keep-going`, the lines
-  /// after it must not run unconditionally.
-  fileprivate var isRefusedGuard: Bool {
+  /// True for a refused line that opens a block, as `case … in` does, ends in an operator or has an `exit`. Even with
+  /// `keep-going`, the lines after it must not run unconditionally.
+  var isRefusedGuard: Bool {
     guard case .failure = command, let last = statement.words.last else { return false }
-    if call.commands.contains(where: { $0.systemLine?.outline.endsInOpenBlock == true }) { return true }
+    if endsInOperator || call.commands.contains(where: { $0.systemLine?.outline.endsInOpenBlock == true }) {
+      return true
+    }
     let opensBlock = last.isKeyword("in") || (last.endsBare && last.bytes.last == UInt8(ascii: "{"))
     return (opensBlock && call.first.command == nil) || statement.words.dropFirst().contains { $0.isKeyword("exit") }
-  }
-
-  /// True for `exit`, and if the next lines may be the command's input. They must not run if this line is skipped.
-  fileprivate var decidesNextLines: Bool {
-    ((try? command.get().layers) ?? []).contains { $0.mayReadNextLines || $0.command.name == "exit" }
   }
 }
 

@@ -3,18 +3,21 @@ import ShellLanguage
 import ShellSyntax
 
 extension Block.Step {
-  var wantsAnswer: Bool { use == .answer || use == .optionalAnswer }
+  package var wantsAnswer: Bool { use == .answer || use == .optionalAnswer }
 
-  /// Throws if the command can't stand in this place of a list or block.
-  func check(_ line: Line) throws(ShellError) {
-    guard case .success(let parsed) = line.command, parsed.pending?.isPlaceholderValid != false else { return }
-    let first = statement.words[0]
-    if let reader = parsed.layers.first(where: \.mayReadNextLines), parsed.redirection?.input == nil {
-      throw .badArguments(
-        "\(reader.command.name) cannot read further lines in a list or block",
-        remedy: "give its input as an argument, as a here-document or with `< FILE`", at: first)
-    }
-    guard use == .answer, !parsed.hasNo else { return }
+  /// Throws if the command would take the lines after the block as its input.
+  func checkInput(of line: Line) throws(ShellError) {
+    guard let parsed = line.knownCommand, parsed.redirection?.input == nil,
+      let reader = parsed.layers.first(where: \.mayReadNextLines)
+    else { return }
+    throw .badArguments(
+      "\(reader.command.name) cannot read further lines in a list or block",
+      remedy: "give its input as an argument, as a here-document or with `< FILE`", at: statement.words[0])
+  }
+
+  /// Throws if a branch depends on a command that has no "no".
+  package func checkAnswer(of line: Line) throws(ShellError) {
+    guard use == .answer, let parsed = line.knownCommand, !parsed.hasNo else { return }
     let name = parsed.command.name
     let isCondition = statement.position == .condition
     let remedy =
@@ -27,6 +30,14 @@ extension Block.Step {
       }
     throw .badArguments(
       "this command never answers \"no\", so it cannot stand \(isCondition ? "in a condition" : "before ||")",
-      cause: "etch never takes an error, such as an outage, for a \"no\"", remedy: remedy, at: first)
+      cause: "etch never takes an error, such as an outage, for a \"no\"", remedy: remedy, at: statement.words[0])
+  }
+}
+
+extension Line {
+  /// Nil if the line has an error, or if its flags and arguments depend on a `$(…)`.
+  fileprivate var knownCommand: CommandTable.Parsed? {
+    guard case .success(let parsed) = command, parsed.pending?.isPlaceholderValid != false else { return nil }
+    return parsed
   }
 }

@@ -30,7 +30,7 @@ package struct Separator: Sendable {
     let quoting = "if `\(kind.rawValue)` is meant as text, quote it"
     guard kind != .background else { return "write each command on its own line; \(quoting)" }
     return """
-      `\(kind.rawValue)` joins only whole commands\(kind == .or ? " of a script" : ""), and not those after `each`, in \
+      `\(kind.rawValue)` joins only whole commands, and not those after `each`, in \
       an alias or in $(…); \(quoting)
       """
   }

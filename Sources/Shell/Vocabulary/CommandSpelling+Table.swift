@@ -280,20 +280,13 @@ extension CommandSpelling {
     Self(
       "hget|hset|lpush|rpush|lrange|sadd|smembers|zadd",
       advice: "etcd values are strings; use `get KEY` and `put KEY VALUE`"),
-    Self(
-      "if|for|while|until",
-      advice:
-        "blocks work in scripts, so put it in a file and run `source FILE`; for one command, pipe a list to `each`"),
     Self("foreach", advice: "pipe a list to `each`, as in `ls /tenants | each t put $t/quota 100`"),
     Self("xargs", advice: "pipe a list to `each`, as in `grep -l done /jobs | each k del $k`"),
     Self("[[", advice: "etch has no [[ … ]]; write [ … ]"),
     Self("case", advice: "etch has no `case`; write `if` and `elif`"),
     Self(
       "function|local|return", advice: "etch has no functions; put the commands in a file, and run it with `source`"),
-    Self(
-      "set -e|-u|-eu|-ex|-eux|-eo|-euo|-euxo|-o",
-      advice: "scripts and pasted lines already stop at the first error, and at a variable that is not set"),
-    Self("set -x|-v", advice: "to see the requests that a command would send, use `explain COMMAND`"),
+    Self("set -x|-v|-ex|-eux|-euxo|-o", advice: "to see the requests that a command would send, use `explain COMMAND`"),
     Self("set|put <key> <value> px <n>", advice: "a TTL is in whole seconds; use `put KEY VALUE --ttl SECONDS`"),
     Self("client|clients", advice: "etcd does not list its clients; use `top` to see the load on each member"),
     Self("select", advice: "read keys with `get --prefix PREFIX`, or search their values with `grep PATTERN`"),

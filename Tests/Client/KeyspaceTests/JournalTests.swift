@@ -23,6 +23,14 @@ struct JournalTests {
     #expect(journal.last(wholeLine: false).map { $0.obstacle == nil } == true)
   }
 
+  @Test("A typed line has the same limit")
+  func typedLine() async {
+    var write = RecordedWrite(title: "put")
+    write.line = 1
+    await journal.grouping(as: "while") { for _ in 0...Journal.loopDepth { journal.add(write) } }
+    #expect(journal.last(wholeLine: false)?.obstacle == .forgotten)
+  }
+
   @Test("Loops that follow each other are forgotten like commands")
   func manyLoops() async {
     for _ in 0..<10 { await loop(ofWrites: Journal.depth) }

@@ -104,9 +104,9 @@ final class Stage: Sendable {
 
   private func type(_ lines: String) async -> Int32 {
     do {
-      let statements = try Tokenizer.statements(
-        in: lines, rule: session.systemLineRule, continuation: session.continuation)
-      for statement in statements { try await interpreter.runWithoutEditor(statement) }
+      let reader = ScriptReader(name: "prompt", text: Array(lines.utf8), isTyped: true)
+      reader.use(session.systemLineRule, continuation: session.continuation)
+      while let line = try await reader.nextStatement() { try await interpreter.runWithoutEditor(line, readBy: reader) }
       return 0
     } catch let failure as ExitAfterReport {
       return failure.status

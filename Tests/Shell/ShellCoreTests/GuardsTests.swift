@@ -109,7 +109,7 @@ struct GuardsTests {
     // The examples of these would take a while, or print beside the tests' output.
     let quick = [
       "sleep": "sleep 0", "!": "! true", "repeat": "repeat 1 put /app/port 1", "every": "every 1ms get /app/port",
-      "top": "top 1ms", "each": "keys /app | each k put $k 1",
+      "top": "top 1ms", "each": "keys /app | each k put $k 1", "false": "false",
     ]
     if let line = quick[name] { return [line] }
     let lines = try #require(table[name]).examples.filter { !$0.contains("\n") }.map { example in

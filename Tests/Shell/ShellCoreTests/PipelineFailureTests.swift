@@ -173,8 +173,8 @@ struct PipelineFailureTests {
       (Self.failing + Self.failingIfStored).map { ($0, true) }
       + models.map { ("echo a | " + $0.programs.joined(separator: " | "), $0.mustFailIfStored) }
     let lines =
-      stored.map { line, fails in "\(fails ? "assert --fails " : "")let v = !\(line)" }
-      + Self.succeeding.map { "let v = !\($0)\nput /v $v\nassert value(/v) = '\($1)'" }
+      stored.map { line, fails in "\(fails ? "assert --fails " : "")let result = !\(line)" }
+      + Self.succeeding.map { "let result = !\($0)\nput /v $result\nassert value(/v) = '\($1)'" }
       + Self.failingIfStored.map { "!\($0)" } + ["!test -z \"${BASH_VERSION-}\""]
       + ["assert --fails !f=touch; [[ $f = ran ]] 2>/dev/null | cat; test -f ran"]
     let folder = TemporaryFolder()

@@ -12,7 +12,7 @@ struct RunbookTests {
   }
 
   private static let foreignLines = [
-    #"etcdctl del /a >>"$LOG""#, #"etcdctl del /a 2>"err.log""#, "etcdctl del /a; date", "etcdctl del /a <<E\nz\nE",
+    #"etcdctl del /a >>"$LOG""#, #"etcdctl del /a 2>"err.log""#, "etcdctl del /a <<E\nz\nE",
     #"etcdctl put /k "`cat f`""#, #"etcdctl put /k "$1""#, "etch put /k {a,b}",
     "etcdctl put /k ~/a", "etcdctl del $TWO", "etcdctl put /a $NONE", "etcdctl put /k /bi*",
     "etcdctl del /a > /dev/null --prefix", "echo v | etcdctl put /k", "etcdctl put /k <<E\n`date`\nE",
@@ -21,8 +21,8 @@ struct RunbookTests {
   @Test(
     "Other shell syntax stops a file before its first line, and a pipe at that line",
     arguments: foreignLines + [
-      "echo seeding && etcdctl put /k v", "etcdctl get /a | grep a && exit 0",
-      "export ETCDCTL_API=3; date", #"etcdctl put /k {"a":"`date`"}"#, "echo a; (etcdctl del /a)",
+      "etcdctl get /a | grep a && exit 0",
+      #"etcdctl put /k {"a":"`date`"}"#, "echo a; (etcdctl del /a)",
       #"etch txn if mod(/a) > 0 then del /a 2>"log""#, "etcdctl get /a | grep a && exit $?",
     ])
   func refused(line: String) async throws {
@@ -39,10 +39,9 @@ struct RunbookTests {
   @Test(
     "A line for another shell is refused, with a remedy that means what the line meant",
     arguments: [
-      ("set -euo pipefail", "scripts and pasted lines already stop"), ("for i in 1; do", "pipe a list to `each`"),
+      ("case a in", "etch has no `case`"),
       ("rm -rf /d", "to run the system's `rm`, put ! before it; otherwise, omit -f"),
       ("mkdir -p d", "to run the system's `mkdir`, put ! before it"), ("touch f", "to run the system's `touch`"),
-      ("get /a || put /a 2", "etch has no `||`"), ("echo a; del /a || put /a 2", "etch has no `||`"),
       ("rm -f /a && rm /b", "to run the system's `rm`"), ("watch /a --rev x", "expected a number"),
     ])
   func foreignCommand(line: String, remedy: String) async throws {
@@ -52,7 +51,10 @@ struct RunbookTests {
 
   @Test(
     "etcdctl's `del A B` gets a note that stops nothing",
-    arguments: [("etcdctl del /pv/a- f1", true), ("etcdctl del --range /pv/a- f1", false)])
+    arguments: [
+      ("etcdctl del /pv/a- f1", true), ("etcdctl del --range /pv/a- f1", false),
+      ("etcdctl del /pv/a- f1 2>/dev/null", true), ("etcdctl del /pv/b 2> /dev/null", false),
+    ])
   func impliedRange(line: String, hasNote: Bool) async throws {
     let output = try await run("put /pv/b 1\n\(line)", as: "job --strict --warnings-as-errors=all -f seed.sh")
     #expect(output.status == 0 && output.text == "OK\n1\n", "\(output)")
@@ -63,11 +65,11 @@ struct RunbookTests {
     "A refusal begins with the smallest fix",
     arguments: [
       ("job -f seed.sh", "remedy: add a space"),
-      ("job -c 'etcdctl del /a; date'", "remedy: put"),
+      ("job -c 'etcdctl put /k {a,b}'", "remedy: put"),
       ("job -c 'etcdctl get /*'", "remedy: select keys with --prefix"),
     ])
   func remedy(command: String, expected: String) async throws {
-    let output = try await run("etcdctl del /a >/dev/null", as: command)
+    let output = try await run("etcdctl del /a >log", as: command)
     #expect(output.errorText.contains(expected), "\(output)")
     #expect(!output.errorText.contains("bash"), "\(output)")
   }

@@ -253,7 +253,7 @@ struct ScriptTests {
   @Test("echo prints its words, and time runs a command")
   func echo() async throws {
     let (_, output, errors) = try await runScript("echo -n 'a  b' --\ntime put a 1")
-    #expect(output == "-n a  b --\nOK\n")
+    #expect(output == "a  b --OK\n")
     #expect(errors.hasPrefix("took "))
   }
 

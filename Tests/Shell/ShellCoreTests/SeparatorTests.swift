@@ -18,24 +18,33 @@ struct SeparatorTests {
   }
 
   @Test(
-    "An operator that would go to a program is refused",
+    "An operator after a program's arguments ends the command, as in Bash",
     arguments: [
-      "lock /l -- true && put /a 1", "lock /l -- true v1 || del /app/port", "lock /l -- true && make && put /a 1",
-      "watch /a -- true && put /a 1", "time lock /l -- true && put /a 1", "alias p put /a 1\nlock /l -- true && p",
-      "lock /l -- true a && cd /b", "lock /l -- true a || rm b", "lock /l -- true a && make", "lock /l -- true a; make",
-      "lock /l -- true a && \\\n cd /b",
+      "lock /l -- true && put /a 1", "lock /l true && put /a 1", "time lock /l -- true a; put /a 1",
+      "alias p put /a 1\nlock /l -- true && p", "lock /l -- true a && \\\n put /a 1",
+    ],
+    [Session.Mode.script, .prompt])
+  func afterProgram(line: String, mode: Session.Mode) async throws {
+    #expect(try await run(line, in: mode).keys == ["/a"])
+  }
+
+  @Test(
+    "An operator that would go to a program or to echo is refused",
+    arguments: [
+      "alias l lock /l -- true && put /a 1\nl", "v=$(lock /l -- true && put /a 1)",
+      "lock /l -- true v1 || del /app/port",
+      "let v = echo a || del /app", "echo a && b", "echo done; next step",
     ],
     [Session.Mode.script, .prompt])
   func refused(line: String, mode: Session.Mode) async throws {
     let outcome = try await run(line, in: mode).0
-    #expect(outcome.status == 128 && outcome.requests.isEmpty, "\(outcome)")
-    #expect(outcome.errors.contains("would be passed to the program"), "\(outcome.errors)")
+    #expect(outcome.status != 0 && outcome.requests.isEmpty && outcome.output.isEmpty, "\(outcome)")
   }
 
   @Test(
-    "A quoted operator is text, as is a semicolon in a sentence",
+    "A quoted operator is text",
     arguments: [
-      "lock /l -- true '&&' put", #"lock /l -- true \&\&"#, "echo 'a && put /a 1'", "echo done; next step",
+      "lock /l -- true '&&' put", #"lock /l -- true \&\&"#, "echo 'a && put /a 1'",
       "txn get /app; get /top", "alias g echo a && get /app",
     ])
   func text(line: String) async throws {
@@ -43,29 +52,15 @@ struct SeparatorTests {
     #expect(outcome.status == 0 && keys.isEmpty && outcome.errors.isEmpty, "\(outcome)")
   }
 
-  @Test(arguments: [
-    "echo a && put /a 1", "echo a; put /a 1", "let v = echo a || del /app", "echo a && b", "echo a ; b",
-  ])
-  func refusedAfterEcho(line: String) async throws {
-    let outcome = try await run(line).0
-    #expect(outcome.status == 128 && outcome.output.isEmpty, "\(outcome)")
-  }
-
-  @Test("Without --, the prompt still runs the commands one after the other")
-  func withoutDashes() async throws {
-    #expect(try await run("lock /l true && put /a 1", in: .prompt).keys == ["/a"])
-    #expect(try await run("lock /l true && put /a 1").0.status == 128)
-  }
-
   @Test(
-    "After a final operator for the system shell or a program, the next line is skipped",
+    "After a final operator for the system shell, no further line runs",
     arguments: [
       "!true &&", "!false||", "!echo a | # why", "let v = !true &&", "time !true ||", "get /top | cat&&",
-      "!true \\\n  &&", "!true &&\n!true &&", "lock /l -- true ||",
+      "!true \\\n  &&", "!true &&\n!true &&",
     ])
   func unfinished(line: String) async throws {
-    let (outcome, keys) = try await run(":set keep-going on\n\(line)\nput /skipped 1\nput /after 1")
-    #expect(outcome.status == 128 && keys == ["/after"], "\(outcome)")
+    let (outcome, keys) = try await run(":set keep-going on\n\(line)\nput /after 1")
+    #expect(outcome.status == 128 && keys.isEmpty, "\(outcome)")
   }
 
   @Test(

@@ -56,6 +56,11 @@ struct CompleterTests {
       ("bogus to", []),
       ("put a to", []), ("get -- to", ["top"]), ("exit ", []), ("put a <<EOF\nto", []), ("get a\nget to", ["top"]),
       ("ls | each k get to", ["top"]), ("alias x ls | each k get to", ["top"]), ("echo a; get a | put to", ["top"]),
+      ("if get to", ["top"]), ("if ! get to", ["top"]), ("get a || get to", ["top"]), ("for k in to", []),
+      ("if get a | grep -q x; then del to", ["top"]), ("for k in a; do\n  get to", ["top"]), ("v=$(get to", ["top"]),
+      ("echo \"a $(echo $(get to", ["top"]), ("for k in $(get to", ["top"]), ("echo $((to", []),
+      ("get a | echo $(get to", []),
+      ("for name in a; do echo $na", ["name"]), ("ls | each name echo $na", ["name"]),
     ])
   func words(_ line: String, _ expected: [String]) async {
     let found = await Tab.insertions(line)
@@ -129,7 +134,8 @@ struct CompleterTests {
   @Test(
     "Files are completed after the sign of a redirection",
     arguments: [
-      ("get /a > ", "one"), ("get /a >> ", "one"), ("put /f < ", "one"), ("get /a | cat > ", "one"), ("echo a > ", nil),
+      ("get /a > ", "one"), ("get /a >> ", "one"), ("put /f < ", "one"), ("get /a | cat > ", "one"),
+      ("echo a > ", "one"), ("true > ", nil),
       ("cat /a | cat > ", "one"),
       ("get /a | ", nil),
     ])

@@ -18,7 +18,7 @@ struct PromptInterpreterTests {
     let start = prompt.captured.sink.output.count
     var ending = ""
     do {
-      try await interpreter.run(try #require(try CommandTable.standard.parser.firstStatement(in: line)))
+      try await interpreter.run(typed: line)
     } catch let correction as PromptInterpreter.Correction {
       ending = "corrected: \(correction.text) (\(correction.reason))"
     } catch let error as ShellError {
@@ -37,7 +37,9 @@ struct PromptInterpreterTests {
       ("put a 1; cat a none", "a=1", "key none not found"),
       ("put a 1 && delete b", "", "corrected: put a 1 && del b"),
       ("pwd && etcdctl --endpoints 127.0.0.1:1 put a 1", "", "other endpoints"),
-      ("for k in a b; do put $k 1; done", "", "| each t"), ("set -e", "", "first error"),
+      ("get a || delete b; put c 1", "", "corrected: get a || del b; put c 1"),
+      ("put a 1; if true; then delete a; fi", "", "write `del a`"), ("put a 1; if true; then gt a; fi", "", "unknown"),
+      ("exists a || put a 1", "", "unknown command"), ("set -e; [ a = b ] && put a 1; put b 2", "b=2", "OK"),
     ])
   func lists(line: String, contents: String, answer: String) async throws {
     let prompt = try await AnsweredPrompt()
@@ -49,11 +51,17 @@ struct PromptInterpreterTests {
   @Test(arguments: [
     "ls && login joe:x", "ls; put /db/password x", "cd /secrets && put db x", "echo x > /db/password",
     "pwd; useradd joe:x", "echo -n x | etcdctl put /db/password", "!echo x | etcdctl put /db/password",
+    "if get a; then put /db/password x; fi", "if true\nthen\n  login joe:x\nfi", "get a || user add joe:x",
+    "for p in x y; do put /db/password $p; done", "for password in x; do echo; done",
+    "for u in joe:x; do user add $u; done",
+    "if get a | grep -q b; then put /db/password x; fi", "while [ $password != x ]; do sleep 1; done",
   ])
   func secretsStayOutOfTheHistory(line: String) {
     let translator = Translator(table: .standard)
     #expect(Entry(line, translator, directory: []).holdsSecret)
-    #expect(!Entry("cd /app && put db x", translator, directory: []).holdsSecret)
+    for plain in ["cd /app && put db x", "for k in a b; do\n  get /$k/password || put /$k/port 1\ndone"] {
+      #expect(!Entry(plain, translator, directory: []).holdsSecret)
+    }
   }
 
   @Test("Reads and cd add a missing slash, unless the name exists or is quoted")
@@ -83,7 +91,7 @@ struct PromptInterpreterTests {
       ("undo --list", "undo --dry-run"), ("find /tmp -name 'lock*' -delete", "rm /tmp/lock*"),
       ("keys | xargs -n 1 del", "| each NAME del"), ("cat k|jq .a", "add spaces around the |"),
       ("get k| jq .a", "add spaces around the |"),
-      ("put b 2 && get k > /dev/null && del k", "on its own line"), ("get k | cat;ls", "write `env ls`"),
+      ("put b 2 && get k > out && del k", "on its own line"), ("get k | cat;ls", "write `env ls`"),
     ])
   func explanations(line: String, answer: String) async throws {
     let prompt = try await AnsweredPrompt(keys: ["k"])

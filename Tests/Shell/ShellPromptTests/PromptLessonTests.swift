@@ -15,8 +15,7 @@ struct PromptLessonTests {
     let sink = prompt.captured.sink
     let (output, errors) = (sink.output.count, sink.errors.count)
     do {
-      try await PromptInterpreter(session: prompt.captured.session).run(
-        try #require(try CommandTable.standard.parser.firstStatement(in: line)))
+      try await PromptInterpreter(session: prompt.captured.session).run(typed: line)
     } catch let error as ShellError {
       return error.inOwnWords.text()
     }
@@ -54,7 +53,7 @@ struct PromptLessonTests {
   @Test(
     "The advice leads to the command that does the job",
     arguments: [
-      ("for t in a b; do put $t 1; done", "| each t"), ("while read k", "| each t"),
+      ("foreach t", "| each t"),
       ("ls / | xargs del", "| each NAME del"),
       ("begin", "--atomic"), ("commit", "--atomic"), ("wait", "count(DIRECTORY/)"),
       ("assert version(/a/*) = 0", "count(DIRECTORY/)"),

@@ -60,8 +60,6 @@ struct TranslatorTests {
       .. => cd ..
       cd ~ => cd
       get /a --print-value => get /a --print-value-only
-      echo -n two words > /a => put /a 'two words'
-      echo -5 | put /a => put -- /a -5
       put /a two words --ttl 5 => put /a 'two words' --ttl 5
       put /a=b=c => put /a b=c
       del a b c => rm a b c

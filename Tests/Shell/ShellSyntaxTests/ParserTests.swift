@@ -42,7 +42,7 @@ import Testing
     ("put /k < f | tr -d ';'", "[put /k <f {tr -d ';'}]"),
     ("assert mod(/a) > 3 | cut -d'>' -f1", "[assert mod(/a) > 3 {cut -d'>' -f1}]"),
     ("put /k <<E | tee 'a b'\nvalue\nE", "[put /k value\n {tee 'a b'\n}]"),
-    ("echo a | b", "[echo a | b]"), ("alias a get /k | b", "[alias a get /k | b]"),
+    ("true a | b", "[true a | b]"), ("alias a get /k | b", "[alias a get /k | b]"),
     ("big", "[get /k {jq '.a>0'}]"), ("t big -r 'a b' | wc", "[time [get /k {jq '.a>0' -r 'a b' | wc}]]"),
     ("in", "[put /k <f {tr -d ';'}]"), ("all put $k {\"a\": 1}", "[ls /t] → [each k [put $k {\"a\": 1}]]"),
     ("repeat 3 $pause get /k", "[repeat 3 $pause [get /k]]"), ("time $c /k", "[time [?$c /k]]"),

@@ -7,7 +7,7 @@ import Synchronization
 package final class Journal: Sendable {
   /// At least this many commands are remembered.
   package static let depth = 1000
-  /// A script's loop is remembered whole up to this many commands, so that a longer one needs no more memory.
+  /// A loop is remembered whole up to this many commands, so that a longer one needs no more memory.
   package static let loopDepth = 100_000
 
   private struct Version: Hashable {
@@ -32,8 +32,8 @@ package final class Journal: Sendable {
     var loopStart: Int?
     var lastForgottenSerial = 0
 
-    /// True from the first write of a loop until it ends, or has too many.
-    var keepsAllWrites: Bool { loopStart.map { (1..<Journal.loopDepth).contains(lastSerial + 1 - $0) } ?? false }
+    /// The number of writes of the running loop; 0 outside a loop.
+    var loopCount: Int { loopStart.map { lastSerial + 1 - $0 } ?? 0 }
 
     /// The writes that the next `undo` removes. For a whole line, these include later commands that changed no keys.
     func lastWrites(wholeLine: Bool) -> ArraySlice<RecordedWrite> {
@@ -126,10 +126,12 @@ package final class Journal: Sendable {
   package func add(_ write: RecordedWrite) {
     state.withLock { state in
       let startsNewLine = write.line == nil || write.line != state.writes.last?.line
-      if state.writes.count >= 2 * Self.depth, startsNewLine, !state.keepsAllWrites {
+      let isLoopTooLong = state.loopCount >= Self.loopDepth
+      if state.writes.count >= 2 * Self.depth, isLoopTooLong || (startsNewLine && state.loopCount == 0) {
         // Forget the oldest writes. Cut at the start of a line or loop, so that `undo` never reverts a part of one.
         let oldest = state.writes[state.writes.count - Self.depth]
-        let start = state.writes.firstIndex { oldest.line == nil ? $0.group == oldest.group : $0.line == oldest.line }
+        let line = isLoopTooLong ? nil : oldest.line
+        let start = state.writes.firstIndex { line == nil ? $0.group == oldest.group : $0.line == line }
         if let last = state.writes.prefix(start ?? 0).last { state.lastForgottenSerial = last.serial }
         state.writes.removeFirst(start ?? 0)
         state.releaseUnusedValues()

@@ -1,8 +1,7 @@
-import KeyCommands
 import Keyspace
 import ShellCore
-import ShellFlags
 import ShellLanguage
+import ShellPrompt
 import ShellTerminal
 
 extension Command {
@@ -45,36 +44,16 @@ private struct LoopRun {
   let invocation: Invocation
 
   private var session: Session { invocation.session }
+  private var confirmation: LoopConfirmation { LoopConfirmation(invocation: invocation) }
 
   func run() async throws {
     // Refuse a forbidden command even if the list is empty, and before its programs run.
     try Guards(of: session).checkForm(of: loop.sample, isCaptured: invocation.divertedOutput?.result != nil)
-    let needsConfirmation = invocation.asksForConfirmation && loop.mayChangeKeysUnasked
+    let needsConfirmation = confirmation.isNeeded(for: loop.sample)
     if needsConfirmation, await LoopPreview(session: session).isPossible(for: loop.sample) {
-      return try await runWithPreview()
+      return try await confirmation.runWithPreview { try await runCommands(on: $0) }
     }
     try await runCommands(on: invocation.divertedOutput, asksFirst: needsConfirmation)
-  }
-
-  /// Runs the commands on an overlay, and then writes their changes together. Their output waits until it is true.
-  private func runWithPreview() async throws {
-    let overlay = OverlayEtcd(invocation.etcd, user: session.node.user, isAtomic: false)
-    let held = HeldOutput(for: invocation)
-    // List on the overlay too, so that a key that changes after it was selected is not written.
-    try await StagedWrites.$overlay.withValue(overlay) { try await runCommands(on: held.console) }
-    let output = try held.bytes()
-    let changes = try await overlay.writes()
-    try await invocation.confirmAndWrite(changes)
-    invocation.console.writeRaw(output)
-    if !changes.isEmpty { invocation.teach("undo", saying: "use `undo` to revert the whole line") }
-  }
-
-  private func confirmWithoutPreview(_ items: [Item]) async throws {
-    let name = loop.sample.command.name
-    var facts = items.prefix(ChangeSet.Sample.size).filter { $0.isShown(in: session) }.map { $0.shown(in: session) }
-    if !facts.isEmpty, items.count > facts.count { facts.append("… and \(items.count - facts.count) more") }
-    let question = "etch cannot preview these changes; run `\(name)` for \(Self.count(items.count))?"
-    try await invocation.confirm(Question(question, facts: facts))
   }
 
   private func runCommands(on output: Console?, asksFirst: Bool = false) async throws {
@@ -83,7 +62,9 @@ private struct LoopRun {
     let earlier = session.variables
     defer { session.changeVariables { $0.restore(loop.name, from: earlier) } }
     try await loop.checkDestinations(of: items, in: session)
-    if asksFirst { try await confirmWithoutPreview(items) }
+    if asksFirst {
+      try await confirmation.ask(toRun: "`\(loop.sample.command.name)`", for: (AnySequence(items), items.count))
+    }
     try await session.withWriteLog { $0.journal }.grouping(as: invocation.command.name) {
       let runsFile = loop.sample.layers.contains { $0.effects.contains([.runsLines, .readsFiles]) }
       let running = RunningLoop(of: loop.name, exclusions: exclusions.map { [$0] } ?? [], runsFile: runsFile)
@@ -108,53 +89,14 @@ private struct LoopRun {
       } catch let request as ExitRequest {
         throw request
       } catch {
+        let total = items.count == 1 ? "1 item" : "\(items.count) items"
         let progress =
-          session.stagedOverlay == nil ? "\(index) of \(Self.count(items.count)) done" : "nothing was written"
+          session.stagedOverlay == nil ? "\(index) of \(total) done" : "nothing was written"
         let stop = "`each` stopped at \(item.shown(in: session)): \(progress)"
         guard error is ExitAfterReport else { throw invocation.failure(line.masked(error, in: session), leaving: stop) }
         invocation.inform(stop)
         throw error
       }
     }
-  }
-
-  private static func count(_ items: Int) -> String { items == 1 ? "1 item" : "\(items) items" }
-}
-
-extension Loop {
-  fileprivate var mayChangeKeysUnasked: Bool {
-    let layers = sample.layers + sample.substitutedLayers
-    if layers.contains(where: { $0.flags[Confirmation.yes] }) { return false }
-    return layers.contains { $0.effects.contains(.writesKeys) || $0.effects.contains(.runsLines) }
-  }
-}
-
-/// Keeps the results of commands, in the form that they would have had on the invocation's console.
-private struct HeldOutput {
-  /// Hides the ``KeptResult``, from which a command would conclude that `let` stores its output.
-  private struct Sink: Console.Sink {
-    let kept: KeptResult
-
-    func write(_ bytes: [UInt8], toErrors: Bool) { kept.write(bytes, toErrors: toErrors) }
-  }
-
-  let console: Console
-  private let kept: KeptResult
-
-  init(for invocation: Invocation) {
-    let real = invocation.console
-    var destination = Console.Destination.stream
-    if real.isTerminal { destination = .terminal(isColored: real.isColored) }
-    if real.isRedirected { destination = .redirection(isPlain: real.isPlain) }
-    kept = KeptResult(errors: invocation.session.console)
-    console = Console(sink: Sink(kept: kept), to: destination)
-  }
-
-  func bytes() throws(ShellError) -> [UInt8] {
-    console.flush()
-    guard kept.isFull else { return kept.output }
-    throw ShellError(
-      "the output is larger than \(KeptResult.limit), so nothing was written",
-      remedy: "select fewer items, or add --yes to the command to run it without a preview")
   }
 }

@@ -38,18 +38,20 @@ struct Placeholders {
   }
 }
 
-extension Session {
+extension Variables {
   /// Gives the variables made-up values.
-  func imitate(_ names: [String]) {
+  package mutating func imitate(_ names: [String]) {
     var result = InsertedValue.placeholder
     result.revision = 1
-    changeVariables { variables in
-      for name in names {
-        try? variables.assign(result, to: name)  // It is too small to be refused.
-        variables.hasPlaceholders = true
-      }
+    for name in names {
+      try? assign(result, to: name)  // It is too small to be refused.
+      hasPlaceholders = true
     }
   }
+}
+
+extension Session {
+  func imitate(_ names: [String]) { changeVariables { $0.imitate(names) } }
 
   /// Applies an assignment or `cd` that isn't run.
   func imitate(_ line: Line) {
@@ -62,7 +64,7 @@ extension Session {
 
 extension Line {
   /// The variable of each assignment, and that of a refused line such as `export NAME=VALUE`.
-  fileprivate var namesMeantToBeSet: [String] {
+  package var namesMeantToBeSet: [String] {
     var names = [assignedName].compactMap(\.self)
     for command in call.commands where command.command?.syntax == .assignment && command.arguments.count > 1 {
       names.append(command.words[command.nameCount].text)

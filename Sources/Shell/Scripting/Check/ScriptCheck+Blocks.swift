@@ -56,7 +56,10 @@ extension ScriptCheck {
       if isAutomatic, forecast.isLost { continue }
       let (line, kind) = runbook.read(step.statement)
       do {
-        if line.mistake == nil { try step.check(line) }
+        if line.mistake == nil {
+          try step.checkInput(of: line)
+          try step.checkAnswer(of: line)
+        }
         if step.use == .listWord { _ = try line.listing() }
         try await check(line, of: kind, &runbook, readBy: reader)
       } catch {
@@ -67,15 +70,6 @@ extension ScriptCheck {
       if step.wantsAnswer { session.imitate(line.call.variableNames) }
     }
     return mistakes
-  }
-}
-
-extension Block {
-  fileprivate var loop: (word: Word, body: Block)? {
-    switch self {
-    case .whileLoop(let word, _, let body), .forLoop(let word, _, _, let body): (word, body)
-    default: nil
-    }
   }
 }
 

@@ -116,7 +116,8 @@ package struct PastedCommand: Sendable {
     // Most lines need no translation, and so needn't be parsed twice.
     if let command = typed.first.flatMap({ table.singleWordCommands[$0.bytes] }), command.name != "del" { return typed }
     let etcdctl = table.forEtcdctl
-    guard let parsed = try? etcdctl.parse(typed) else { return typed }
+    let joined = typed.joiningNullDevices()
+    guard let parsed = try? etcdctl.parse(Array(joined[..<Streams.start(in: joined[...])])) else { return typed }
     var words = typed
     let name = parsed.command.name
     if !typed[0].looksLikeFlag {

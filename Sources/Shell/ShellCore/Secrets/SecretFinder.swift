@@ -136,6 +136,26 @@ package struct SecretFinder {
     }
   }
 
+  /// True if the words after `for` may have a secret: `for p in x y; do put /db/password $p; done`.
+  package func holdsSecret(inLoopHeader words: [Word], before commands: [Statement]) -> Bool {
+    guard let name = words.first else { return false }
+    let list = words.dropFirst(2)
+    if list.contains(where: hasSecretInExpansion) { return true }
+    let literals = list.filter { !$0.mayHaveVariables }
+    if literals.contains(where: { holdsSecret("\(name.text)=" + Quoting.quoted($0.bytes)) }) { return true }
+    // A variable is never a secret itself, so try each literal in its place.
+    return literals.contains { literal in
+      commands.contains { command in
+        let spellings = ["${\(name.text)}", "$" + name.text].map { Array($0.utf8) }
+        let filled = command.words.map { word in
+          spellings.contains(where: word.bytes.contains)
+            ? Word(spellings.reduce(word.bytes) { $0.replacing($1, with: literal.bytes) }) : word
+        }
+        return filled != command.words && !secrets(in: filled).isEmpty
+      }
+    }
+  }
+
   /// In `get K | jq … | put K`, the new value is in the program's arguments.
   private func holdsSecret(in line: SystemLine, storedBy put: [Word]) -> Bool {
     let item = Item(Word(line.text), at: 0)

@@ -26,10 +26,11 @@ extension Session {
     try await run(line(statement), on: output)
   }
 
-  package func run(_ line: Line, on output: Console?) async throws {
-    if isTypedAtPrompt {
-      beginUndoGroup(for: line)
-      forgetFailedSwitches()
+  /// - Parameter isInLoop: true for a command in a typed loop, which counts as a single line.
+  package func run(_ line: Line, on output: Console?, isInLoop: Bool = false) async throws {
+    if isTypedAtPrompt, !isInLoop {
+      let text = maskedText(of: line.call, isBackground: line.statement.isBackground)
+      beginTypedLine((try? line.command.get().command.name) ?? "", text: text)
     }
     do {
       try await run(try line.validCommand(), on: output)

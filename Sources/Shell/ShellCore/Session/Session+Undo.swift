@@ -15,10 +15,9 @@ extension Session {
   private static let quotedLineWidth = 60
 
   /// Records the start of a typed line. `undo` reverses all writes of such a line together.
-  func beginUndoGroup(for line: Line) {
-    let name = (try? line.command.get().command.name) ?? ""
-    let text = maskedText(of: line.call, isBackground: line.statement.isBackground)
-    withWriteLog { $0.beginLine(name, text: text.truncated(to: Self.quotedLineWidth)) }
+  package func beginTypedLine(_ command: String, text: String) {
+    withWriteLog { $0.beginLine(command, text: text.truncated(to: Self.quotedLineWidth)) }
+    forgetFailedSwitches()
   }
 
   /// What `undo` reverses: the last command or loop in a script, and the last line at the prompt.

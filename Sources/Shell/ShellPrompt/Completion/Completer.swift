@@ -136,7 +136,7 @@ final class Completer: Sendable {
     let rest = next.prefix(while: Word.isNameCharacter)  // The part of the name after the cursor.
     let hasBrace = isBraced && next.dropFirst(rest.count).first == UInt8(ascii: "}")
     var values = variables.values
-    if line.words.count > 2, line.words[0].isKeyword("each") { values[line.words[1].text] = Array("item".utf8) }
+    for name in line.loopVariables { values[name] = Array("item".utf8) }
     let fitting = values.filter { $0.key.utf8.reversed().starts(with: rest.reversed()) }  // Ends in `rest`.
     let matches = NameMatcher.best(of: fitting.sorted { $0.key < $1.key }, for: typed) { Array($0.key.utf8) }
     if matches.isEmpty { return nil }

@@ -13,7 +13,7 @@ import ShellSyntax
 ///
 /// A word that is still being typed is not marked as wrong if it is the prefix of a valid word.
 struct Highlighter: Sendable {
-  let translator: Translator
+  var translator: Translator
 
   private var table: CommandTable { translator.table }
   private var settings: Settings { translator.settings }
@@ -36,8 +36,12 @@ struct Highlighter: Sendable {
 
   /// The style of each byte.
   ///
-  /// - Parameter consumerLimit: how many times to follow `| each` or `| put`.
-  private func styles(of text: [UInt8], consumerLimit: Int = Consumer.limitPerLine) -> [String] {
+  /// - Parameters:
+  ///   - depthLimit: how many times to follow `| each`, `| put` or `$(`.
+  ///   - isSubstituted: true for the text in a `$(…)`.
+  private func styles(of text: [UInt8], depthLimit: Int = Consumer.limitPerLine, isSubstituted: Bool = false)
+    -> [String]
+  {
     let continuation: LineContinuation = { [translator] in translator.awaitsNextLine(after: $0) }
     let line = Draft(text, parser, continuation: continuation, until: readsOwnLines)
     var styles = line.places.map { place in
@@ -50,41 +54,75 @@ struct Highlighter: Sendable {
     }
     if let quote = line.openQuote { styles[quote] = Style.bad }
     for index in line.places.indices where line.isSystemLineStart(at: index) { styles[index] = Style.command }
-    for statement in line.statements {
-      let call = parser.parse(statement)
-      if !line.isSystemLineStart(at: statement.words[0].span.lowerBound) { paint(statement, call, in: line, &styles) }
-      guard consumerLimit > 0, let consumer = parser.typedConsumer(in: statement, parsedAs: call),
-        let (pipe, range) = consumer.place(within: text.count)
-      else { continue }
-      // The text from the keyword on is etch's again. After `each`, it has one more variable.
-      var translator = translator
-      if consumer.kind == .each, let name = consumer.call.first.arguments.first {
-        translator.variables.bind(name.text, to: .placeholder)
+    let outline = Outline(line.statements, parser)
+    var highlighter = self
+    highlighter.translator.variables.imitate(
+      outline.loopVariables + outline.commands.compactMap { $0.words[0].assignment?.name })
+    for var statement in outline.commands {
+      if isSubstituted { statement.position = .condition }  // In both places, an unknown name is a program.
+      highlighter.paint(statement, of: text, in: line, depthLimit: depthLimit, &styles)
+    }
+    for header in outline.loopHeaders {
+      highlighter.paintInside(header[...], of: text, in: line, depthLimit: depthLimit, &styles)
+    }
+    let prepositions = outline.loopHeaders.compactMap { $0.dropFirst().first }.filter { $0.isKeyword("in") }
+    for word in outline.keywords + prepositions {
+      for index in word.span.clamped(to: styles.indices) where text[index] != UInt8(ascii: ";") {
+        styles[index] = Style.command
       }
-      styles[pipe] = Style.command
-      styles.replaceSubrange(
-        range,
-        with: Highlighter(translator: translator).styles(of: Array(text[range]), consumerLimit: consumerLimit - 1))
     }
     return styles
   }
 
-  /// Colours etch's own words, up to and including the first pipe or redirection.
-  private func paint(_ statement: Statement, _ call: Call, in line: Draft, _ styles: inout [String]) {
+  /// Colours a command of a list or block, and the `each` or `put` after its pipe.
+  private func paint(
+    _ statement: Statement, of text: [UInt8], in line: Draft, depthLimit: Int, _ styles: inout [String]
+  ) {
+    let call = parser.parse(statement)
+    if !line.isSystemLineStart(at: statement.words[0].span.lowerBound) {
+      paintInside(paint(statement, call, in: line, &styles), of: text, in: line, depthLimit: depthLimit, &styles)
+    }
+    guard depthLimit > 0, let consumer = parser.typedConsumer(in: statement, parsedAs: call),
+      let (pipe, range) = consumer.place(within: text.count)
+    else { return }
+    // The text from the keyword on is etch's again. After `each`, it has one more variable.
+    var inner = self
+    if consumer.kind == .each, let name = consumer.call.first.arguments.first {
+      inner.translator.variables.bind(name.text, to: .placeholder)
+    }
+    styles[pipe] = Style.command
+    styles.replaceSubrange(range, with: inner.styles(of: Array(text[range]), depthLimit: depthLimit - 1))
+  }
+
+  /// Colours the variables and each `$(…)` in etch's own words.
+  private func paintInside(
+    _ words: ArraySlice<Word>, of text: [UInt8], in line: Draft, depthLimit: Int, _ styles: inout [String]
+  ) {
+    if !variables.values.isEmpty { paintVariables(of: words, in: line, &styles) }
+    for range in line.substitutions
+    where depthLimit > 0 && words.contains(where: { $0.span.contains(range.lowerBound) }) {
+      styles.replaceSubrange(
+        range, with: self.styles(of: Array(text[range]), depthLimit: depthLimit - 1, isSubstituted: true))
+    }
+  }
+
+  /// Colours etch's own words, up to and including the first pipe or redirection. Returns those words.
+  private func paint(_ statement: Statement, _ call: Call, in line: Draft, _ styles: inout [String]) -> ArraySlice<Word>
+  {
     let sign = call.innermost.first.redirections.firstOperator
     let end = sign?.span.lowerBound ?? call.consumer?.offsets?.pipe ?? .max
     let words = statement.words.prefix {
       $0.span.lowerBound < end || sign?.isFromAlias == true && $0.span == sign?.span
     }
-    let commands = translator.list(in: Statement(words: Array(words.prefix(Self.wordLimit)))).commands
-    var wordStyles = commands.flatMap { self.styles(of: $0.words[...], in: line) }
+    let isProgram = call.first.command?.syntax == .program && pastedCommand(in: words) == nil
+    var wordStyles = isProgram ? [] : self.styles(of: words.prefix(Self.wordLimit), in: line)
     if let sign { wordStyles.append((sign, Style.command)) }
     for (word, style) in wordStyles {
       // A word with a variable is not marked as wrong, because its value is not known yet.
       if style == Style.bad, !variables.values.isEmpty, !word.variableParts.isEmpty { continue }
       for index in word.span.clamped(to: styles.indices) { styles[index] = style }
     }
-    if !variables.values.isEmpty { paintVariables(of: words, in: line, &styles) }
+    return words
   }
 
   /// Colours the variables in etch's own words. Text for the system shell may use variables that etch doesn't know.
@@ -160,7 +198,7 @@ struct Highlighter: Sendable {
     case .command:
       // The program's own flags may stand before the command.
       if word.looksLikeFlag || word.isAssignment { return nil }
-      let otherNames = settings.aliases.keys + Translator.firstWords
+      let otherNames = settings.aliases.keys + Translator.firstWords + Keyword.allCases.map(\.rawValue)
       let isKnown = otherNames.contains(word.text) || table.beginsCommand(word.text)
       return nameStyle(isKnown: isKnown, among: otherNames + table.commands.flatMap { [$0.name] + $0.aliases })
     case .subcommand(let family):

@@ -2,9 +2,11 @@ import EtcdClient
 import Scripting
 import ShellCore
 import ShellFlags
+import ShellInput
 import ShellLanguage
 import ShellOutput
 import ShellSyntax
+import ShellTerminal
 import Vocabulary
 
 /// Runs a statement typed at the prompt, which also accepts other tools' commands and pasted etcdctl lines.
@@ -14,15 +16,19 @@ struct PromptInterpreter: Sendable {
     let text: String
     let reason: String
 
-    init(_ commands: [Statement], because reasons: [String]) {
-      text = commands.map(\.text).joined(separator: " && ")
+    init(_ text: String, because reasons: [String]) {
+      self.text = text
       var distinctReasons: [String] = []
       for reason in reasons where !distinctReasons.contains(reason) { distinctReasons.append(reason) }
       reason = distinctReasons.joined(separator: "; ")
     }
   }
 
-  private let session: Session
+  let session: Session
+  /// Receives the output in place of the session's console.
+  var output: Console?
+  /// True for the commands of a loop, which `undo` reverts together.
+  var isInLoop = false
   private let runbook: Runbook  // Checks and runs lines that were pasted from a shell script.
 
   init(session: Session) {
@@ -30,69 +36,49 @@ struct PromptInterpreter: Sendable {
     runbook = Runbook(in: session)
   }
 
-  func run(_ line: Statement, translatedTo commands: [Translation]? = nil) async throws {
-    let translator = session.translator
-    let list = commands ?? translator.translate(line)
-    if list.count == 1 { return try await run(list[0]) }
-    // Check all commands first, so that a mistake in one keeps the whole line from running.
-    if let mistake = list.first(where: { !translator.understands($0) }),
-      case .failure(var error) = mistake.line.command
+  /// - Parameters:
+  ///   - commands: what the line stands for if it is a single command.
+  ///   - reader: has the further lines of a block.
+  func run(_ line: Statement, translatedTo commands: [Translation]? = nil, readBy reader: ScriptReader) async throws {
+    if let blocks = BlockReader(for: line, session.parser),
+      let block = try await reader.block(beginningWith: line, blocks)
     {
-      error.cause = "none of the line's \(list.count) commands was run; to use a literal ; or &&, put it in quotes"
-      throw mistake.line.masked(error, in: session)
+      return try await PromptBlock.run(block, by: self)
     }
-    try await run(list)
+    for command in commands ?? session.translator.translate(single: line) { try await run(command) }
   }
 
-  /// Stops at the first failure, as pasted lines do. If a command needs approval, the whole list waits for it.
-  private func run(_ list: [Translation]) async throws {
-    try list.forEach(refuseMisplacedCommands)
-    if list.contains(where: \.needsApproval) {
-      throw Correction(
-        list.map { $0.needsApproval ? $0.statement : $0.typed },
-        because: list.filter(\.needsApproval).flatMap(\.reasons))
-    }
-    for (index, command) in list.enumerated() {
-      try Task.checkCancellation()
-      do {
-        // Translate the command again, because the earlier ones may have set variables and aliases.
-        try await run(session.translator.translate(command: command.typed))
-      } catch var error as ShellError where index < list.count - 1 {
-        error.cause = [error.cause, "the rest of the line was not run"].compactMap(\.self).joined(separator: "; ")
-        throw error
-      }
-    }
-  }
-
-  private func run(_ command: Translation) async throws {
+  /// - Parameter step: the command's place in a list or block.
+  func run(_ command: Translation, as step: Block.Step? = nil) async throws {
     if try await updateEnvironment(command) { return }
     try refuseMisplacedCommands(in: command)
     try refuseMissingKey(in: command)
     let mayBeFromRunbook = command.kind.unwrapped != nil || !command.isChanged  // A pasted or untranslated line.
     if mayBeFromRunbook { try await runbook.check(command.line, of: command.kind) }
     switch command.meaning {
-    case .advice(let advice): throw ShellError("etch has no equivalent of this command", remedy: advice)
+    case .advice(let advice): throw ShellError.noEquivalent(advice)
     case .identity: return session.console.writeLine(identity.escapingControls)
     case .command: break
     }
     if command.needsApproval {
       // After `cd`, run a pasted line untranslated, because a correction's keys would be relative to the directory.
       if command.pasted != nil, !session.viewpoint.directory.isEmpty {
-        return try await execute(session.line(command.original), of: command)
+        return try await execute(session.line(command.original), of: command, as: step)
       }
-      throw Correction([command.statement], because: command.reasons)
+      throw Correction(command.statement.text, because: command.reasons)
     }
     if command.isChanged, command.makesChanges || session.recordLesson(about: command.changedWords) {
       showTranslation(command)
     }
     try await restoreTunnel(for: command)
     do {
-      try await execute(session.line(command.statement, parsedAs: command.line.call), of: command)
+      try await execute(session.line(command.statement, parsedAs: command.line.call), of: command, as: step)
     } catch let error as ShellError where error.missingSlashOffset != nil {  // Inserting a slash would fix it.
-      guard let corrected = command.typed.corrected(for: error) else { throw error }
+      // Offered on its own, the command would lose its condition or loop.
+      guard step == nil, let corrected = command.typed.corrected(for: error) else { throw error }
       // Don't offer a correction that skips confirmation. `--yes` was removed, but may remain in an alias or in `-ry`.
       if session.translator.translate(command: corrected).skipsConfirmation { throw error }
-      throw Correction([corrected], because: [error.message, "to use the name as typed, quote it"])
+      throw Correction(corrected.text, because: [error.message, "to use the name as typed, quote it"])
     }
   }
 
@@ -113,9 +99,19 @@ struct PromptInterpreter: Sendable {
     return true
   }
 
-  private func execute(_ line: Line, of command: Translation) async throws {
-    guard let pasted = command.pasted else { return try await session.run(line, on: nil) }
-    try await runbook.runAtTopLevel { try await session.run(line.pasted(asEtcdctl: pasted.isForEtcdctl), on: nil) }
+  private func execute(_ line: Line, of command: Translation, as step: Block.Step?) async throws {
+    var line = line
+    if let step {
+      try step.checkAnswer(of: line)
+      if step.wantsAnswer { line = line.asked }
+      if step.statement.position == .condition, case .success(let parsed) = line.command {
+        try await session.refuseLocalFile(in: parsed)
+      }
+    }
+    guard let pasted = command.pasted else { return try await session.run(line, on: output, isInLoop: isInLoop) }
+    try await runbook.runAtTopLevel {
+      try await session.run(line.pasted(asEtcdctl: pasted.isForEtcdctl), on: output, isInLoop: isInLoop)
+    }
   }
 
   /// Reconnects a lost SSH tunnel before a command runs, when ssh can use the terminal to ask for a password.
@@ -128,16 +124,16 @@ struct PromptInterpreter: Sendable {
   }
 
   /// Runs a statement on a terminal without a line editor, where a correction is printed for the user to copy.
-  func runWithoutEditor(_ typed: Statement) async throws {
+  func runWithoutEditor(_ typed: Statement, readBy reader: ScriptReader) async throws {
     do {
-      try await run(typed)
+      try await run(typed, readBy: reader)
     } catch let correction as Correction {
       throw ShellError("the command was not run", cause: correction.reason, run: ["\(syntax: correction.text)"])
     }
   }
 
   /// Refuses a line that would pass one of etch's commands, or a second client, to the system shell.
-  private func refuseMisplacedCommands(in command: Translation) throws(ShellError) {
+  func refuseMisplacedCommands(in command: Translation) throws(ShellError) {
     if command.pasted != nil { try runbook.refuseSecondClient(in: command.layers) }
     if let parsed = command.layers.first { try Guards(of: session).checkSystemLines(of: parsed) }
   }
@@ -175,5 +171,11 @@ struct PromptInterpreter: Sendable {
     }
     let context = connection.context.map { " (context \($0))" } ?? ""
     return "\(user), connected to \(session.etcd.endpoints.joined(separator: ","))\(connection.routeText)\(context)"
+  }
+}
+
+extension ShellError {
+  static func noEquivalent(_ advice: String) -> ShellError {
+    ShellError("etch has no equivalent of this command", remedy: advice)
   }
 }

@@ -57,7 +57,7 @@ struct PromptLoop {
     }
     let text = entry + pipe
     let statements = try? session.parser.statements(in: text, continuation: session.continuation)
-    let commands = statements?.flatMap(session.translator.translate) ?? []
+    let commands = session.translator.translate(statements ?? [])
     // Several commands never count as a read, because their effects may depend on variables that the first ones set.
     let isRead = commands.count == 1 && !commands[0].makesChanges
     return LineStart(text, isEntered: isRead)
@@ -140,7 +140,8 @@ struct PromptLoop {
       await canceller.start {
         Task(executorPreference: session.node.executor) {
           guard let statement = try await reader.nextStatement() else { return false }
-          try await interpreter.run(statement, translatedTo: known?.statement == statement ? known?.commands : nil)
+          let commands = known?.statement == statement ? known?.commands : nil
+          try await interpreter.run(statement, translatedTo: commands, readBy: reader)
           return true
         }
       }.result

@@ -152,7 +152,7 @@ package struct PromptRunner {
     var status = ExitStatus.success
     do throws(ExitRequest) {
       var runner = ScriptRunner(session: session, reader: reader, interrupts: interrupts)
-      runner.interpreter = PromptInterpreter(session: session).runWithoutEditor
+      runner.interpreter = { try await PromptInterpreter(session: session).runWithoutEditor($0, readBy: reader) }
       runner.continuation = session.continuation
       // On Ctrl-C between commands, the terminal discards the current line. Also drop the statement's earlier lines.
       try await interrupts.handling {

@@ -19,10 +19,10 @@ final class SuggestionFilter: Sendable {
     // Check only the first statement for mistakes, because further lines may be its input.
     guard let statement = try? translator.parser.firstStatement(in: line) else { return false }
     // Allow commands that parse (have `layers`) or can be corrected, and any line that a variable may make valid.
-    let isRecognized = translator.translate(statement).allSatisfy { !$0.layers.isEmpty || translator.understands($0) }
+    let isRecognized = translator.translate([statement]).allSatisfy { !$0.layers.isEmpty || translator.understands($0) }
     guard isRecognized || statement.words.contains(where: { !$0.variableParts.isEmpty || !$0.expansions.isEmpty })
     else { return false }
     let statements = (try? translator.parser.statements(in: line)) ?? [statement]
-    return !statements.flatMap(translator.translate).contains { $0.skipsConfirmation }
+    return !translator.translate(statements).contains { $0.skipsConfirmation }
   }
 }

@@ -7,7 +7,7 @@ import Synchronization
 /// The text that one Enter submits, read once for the history and for running it.
 struct Entry: Sendable {
   let text: String
-  /// The first statement with its commands. Later statements are read when they run, since this one may set a variable.
+  /// The first command as typed, and what it stands for. Later ones are read when they run, since this one may set a variable.
   let first: (statement: Statement, commands: [Translation])?
   /// True if the text contains a secret, either as typed or after its translation to etch commands.
   let holdsSecret: Bool
@@ -16,7 +16,8 @@ struct Entry: Sendable {
     self.text = text
     let line = PastedCommand.withoutRootPrompts(text)
     let statements = try? translator.parser.statements(in: line) { translator.awaitsNextLine(after: $0) }
-    let translated = statements?.map { (statement: $0, commands: translator.translate($0)) } ?? []
+    let outline = Outline(statements ?? [], translator.parser)
+    let translated = outline.commands.map { (statement: $0, commands: translator.translate(single: $0)) }
     first = translated.first
     let commands = translated.flatMap(\.commands)
 
@@ -25,7 +26,8 @@ struct Entry: Sendable {
     // Look for mistyped logins, unless the line translates to valid reads only, as `cat user:1` does.
     finder.suspectsTypos = commands.isEmpty || commands.contains { !$0.isValid || $0.makesChanges }
     let isRunAsTyped = statements == commands.map(\.statement)
-    if isRunAsTyped ? SecretFinder.announcesPassword(line) : finder.holdsSecret(line) {
+    let listsSecret = outline.loopHeaders.contains { finder.holdsSecret(inLoopHeader: $0, before: outline.commands) }
+    if listsSecret || (isRunAsTyped ? SecretFinder.announcesPassword(line) : finder.holdsSecret(line)) {
       holdsSecret = true
       return
     }

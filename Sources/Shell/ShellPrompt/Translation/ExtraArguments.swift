@@ -46,7 +46,7 @@ enum ExtraArguments {
     }
     // Prefer separate `get`s to the transaction that `translate` makes, because only they report a missing key.
     if ["get", "cat"].contains(name), translate(words) != nil, !beginsPipeline(words) {
-      return words.dropFirst().map { Statement(words: [Word("get"), $0]) }
+      return words.dropFirst().map { statement.replacingCommand(with: [Word("get"), $0]) }
     }
     guard ["tree", "du", "grep"].contains(name), let command = table[name] else { return [statement] }
     var parsed = CommandTable.Parsed(command: command)
@@ -57,7 +57,7 @@ enum ExtraArguments {
     guard names.count > 1, names == arguments, names.allSatisfy({ $0.text.hasPrefix("/") }),
       !parsed.flags[GrepFlags.quiet]
     else { return [statement] }
-    return arguments.map { Statement(words: words[..<arguments.startIndex] + [$0]) }
+    return arguments.map { statement.replacingCommand(with: words[..<arguments.startIndex] + [$0]) }
   }
 
   /// True for `cat /a|jq .port`, which is not about two keys.

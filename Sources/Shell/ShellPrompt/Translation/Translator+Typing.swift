@@ -22,8 +22,7 @@ extension Translator {
 
   /// Translates the complete words before the cursor, so that the next word can be completed: `ll` becomes `ls -l`,
   /// and `sudo etcdctl get` becomes `get`. Other words are returned unchanged.
-  func wordsForCompletion(_ line: [Word]) -> [Word] {
-    let typed = list(in: Statement(words: line)).last.words  // The last command of `a; b`.
+  func wordsForCompletion(_ typed: [Word]) -> [Word] {
     let words = PastedCommand(Statement(words: typed), table, settings)?.statement.words ?? typed
     guard case .unknown = parser.role(of: [], after: words[...]) else { return words }
     if Statement(words: words).redirections.output?.endsInProgram == true { return words }

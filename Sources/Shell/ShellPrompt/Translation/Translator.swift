@@ -4,7 +4,7 @@ import ShellLanguage
 import ShellSyntax
 import Vocabulary
 
-/// Finds the etch commands that a line at the prompt stands for: lists, pasted etcdctl lines, and commands and flags
+/// Finds the etch commands that a line at the prompt stands for: pasted etcdctl lines, and commands and flags
 /// that people know from other tools, such as `cat KEY` and `ls -laR`.
 ///
 /// A command is changed only if etch would otherwise reject or misread it. The translation is a pure function of the
@@ -18,26 +18,18 @@ struct Translator: Sendable {
   /// The most prefixes such as `sudo` to skip before a command's name. The limit keeps each keystroke fast.
   private static let prefixLimit = 8
 
-  /// The commands of a line, in order.
-  func translate(_ line: Statement) -> [Translation] {
-    let commands = list(in: line).commands.flatMap {
-      ExtraArguments.commandPerName($0, table, settings)
-    }
-    guard commands.count > 1 else { return [translate(command: line)] }
-    let separate = commands.map(translate(command:))
-    guard let rejected = separate.first(where: { !understands($0) }) else { return separate }
-    // Try the line as a single command, because the separator may be plain text, as in `put /motd closed; back soon`.
-    let whole = translate(command: line)
-    let rejectedPartParses = !rejected.layers.isEmpty  // `layers` is empty for a command that doesn't parse.
-    let isSingleCommand = whole.isValid || whole.isChanged || rejectedPartParses
-    return isSingleCommand ? [whole] : separate
+  /// The commands of some lines, in the order of the text.
+  func translate(_ lines: [Statement]) -> [Translation] { Outline(lines, parser).commands.flatMap(translate(single:)) }
+
+  /// What a single command stands for. `cat a b` is one command for each name.
+  func translate(single typed: Statement) -> [Translation] {
+    let separate = ExtraArguments.commandPerName(typed, table, settings)
+    guard separate.count > 1 else { return [translate(command: typed)] }
+    let translations = separate.map(translate(command:))
+    return translations.allSatisfy(understands) ? translations : [translate(command: typed)]
   }
 
   var parser: Parser { settings.parser(table) }
-
-  func list(in line: Statement) -> CommandList {
-    CommandList(line, parser) { PastedCommand($0, table, settings)?.statement ?? $0 }
-  }
 
   /// True if the prompt can run or correct the command, or might once its variables are set.
   func understands(_ translation: Translation) -> Bool {
@@ -49,13 +41,18 @@ struct Translator: Sendable {
   /// Whether a final `&&`, `||` or `|` continues the line. False if the operator is part of an alias's definition.
   /// In a line pasted from Bash, it never is.
   func awaitsNextLine(after line: Statement) -> Bool {
-    guard let last = translate(line).last, last.isValid, last.pasted == nil else { return true }
+    guard let last = translate([line]).last, last.isValid, last.pasted == nil else { return true }
     return last.statement.trailingOperator == nil
   }
 
-  func translate(command typed: Statement) -> Translation {
+  /// The command as a script would read it.
+  func untranslated(_ typed: Statement) -> Translation {
     let kind = LineKind(typed, table, settings, exported: exported)
-    var translation = Translation(typed: typed, kind: kind, line: parse(kind.unwrapped ?? typed))
+    return Translation(typed: typed, kind: kind, line: parse(kind.unwrapped ?? typed))
+  }
+
+  func translate(command typed: Statement) -> Translation {
+    var translation = untranslated(typed)
     let statement = translation.statement.withoutTrailingSemicolon
     if let misread = MisreadCommand.correction(of: statement) {
       translation.meaning = misread.meaning

@@ -47,6 +47,14 @@ package indirect enum Block: Sendable {
 
   package var isCommand: Bool { if case .command = self { true } else { false } }
 
+  /// The keyword and the body of a loop; nil for any other block.
+  package var loop: (word: Word, body: Block)? {
+    switch self {
+    case .whileLoop(let word, _, let body), .forLoop(let word, _, _, let body): (word, body)
+    default: nil
+    }
+  }
+
   /// All commands, in the order of the text.
   package var steps: [Step] { parts.compactMap { if case .command(let step) = $0 { step } else { nil } } }
 

@@ -138,7 +138,8 @@ struct BlockBuilder {
   }
 
   private func listWord(_ word: Word) throws(ShellError) -> Block.ListWord {
-    if word.isBare, let range = word.text.wholeMatch(of: /\{(0|-?[1-9][0-9]*)\.\.(0|-?[1-9][0-9]*)\}/),
+    // The limit of 12 digits keeps the count of all items within an `Int`.
+    if word.isBare, let range = word.text.wholeMatch(of: /\{(0|-?[1-9][0-9]{0,11})\.\.(0|-?[1-9][0-9]{0,11})\}/),
       let first = Int(range.1), let last = Int(range.2)
     {
       return .numbers(from: first, through: last)

@@ -19,7 +19,7 @@ package struct BlockReader {
   private static let pieceLimit = 200_000
 
   private let parser: Parser
-  private var pieces: [Piece] = []
+  private(set) var pieces: [Piece] = []
   /// The blocks that are open, and the position of the next command in each.
   private var open: [(word: Word, position: Statement.Position)] = []
 
@@ -31,10 +31,19 @@ package struct BlockReader {
     self.parser = parser()
   }
 
-  /// Reads a line. Returns nil if the block needs more.
-  package mutating func add(_ line: Statement) throws(ShellError) -> Block? {
+  init(_ parser: Parser) { self.parser = parser }
+
+  var isOpen: Bool { !open.isEmpty }
+
+  /// Adds a line to the ``pieces``.
+  mutating func split(_ line: Statement) throws(ShellError) {
     var rest: Statement? = line
     while let statement = rest { rest = try readPieces(from: statement) }
+  }
+
+  /// Reads a line. Returns nil if the block needs more.
+  package mutating func add(_ line: Statement) throws(ShellError) -> Block? {
+    try split(line)
     guard pieces.count <= Self.pieceLimit else {
       throw .badArguments(
         "a block cannot have more than \(Self.pieceLimit / 2) commands",
@@ -54,7 +63,8 @@ package struct BlockReader {
         remedy: "write `\(closing)` on a line of its own, or after a semicolon and a space", at: word)
     }
     guard case .separator(_, let word)? = pieces.last else { return .badArguments("the input ends too early") }
-    return .badArguments("no command follows the last \(word.text)", at: word)
+    return .badArguments(
+      "no command follows the last \(word.text)", remedy: "if it is meant as text, quote it", at: word)
   }
 
   private var position: Statement.Position { open.last?.position ?? .line }

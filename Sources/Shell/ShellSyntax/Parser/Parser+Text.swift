@@ -20,9 +20,10 @@ extension Parser {
     return Quoting.quoted(word)
   }
 
-  /// True if the text needs another line: it ends inside a quote, a here-document or a continued line.
+  /// True if the text needs another line: it ends inside a quote, a here-document, a continued line or a block.
   package func isIncomplete(_ text: String, continuation: LineContinuation? = nil) -> Bool {
     var tokenizer = Tokenizer(rule: systemLineRule, continuation: continuation)
-    return (try? tokenizer.read(ArraySlice(text.utf8) + [UInt8(ascii: "\n")])) != nil && tokenizer.isInStatement
+    guard let lines = try? tokenizer.read(ArraySlice(text.utf8) + [UInt8(ascii: "\n")]) else { return false }
+    return tokenizer.isInStatement || Outline(lines, self).isOpen
   }
 }

@@ -70,6 +70,13 @@ extension Tokenizer {
     openExpansion = (place, extent)
   }
 
+  /// The number of bytes after the `$(` in which the input ends; nil if it ends elsewhere.
+  var lengthOfOpenSubstitution: Int? {
+    guard case .expansion = mode, let start = openExpansion?.place.range.lowerBound else { return nil }
+    let text = current[start...]
+    return text.starts(with: "$(".utf8) && !text.starts(with: "$((".utf8) ? text.count - 2 : nil
+  }
+
   var unclosedExpansion: ShellError {
     let start = openExpansion?.place
     let opening = current.dropFirst(start?.range.lowerBound ?? 0).prefix(2)

@@ -470,13 +470,8 @@ public struct Tokenizer {
   /// The finished words of the statement at the end of the input, and the word that is still being typed, which is
   /// empty after a space. Nil in a comment or a here-document, where there is nothing to complete.
   var unfinished: (words: [Word], typed: Word, quote: Character?)? {
-    func word(_ bytes: [UInt8], _ origin: Word.Origin) -> Word {
-      var word = Word(bytes, line: wordStart.line, column: wordStart.column, origin: origin)
-      word.span = wordOffset..<offset
-      return word
-    }
     if isInJSON {
-      if possibleJSON.contains(UInt8(ascii: "\n")) { return (words, word(possibleJSON, .quoted), nil) }
+      if possibleJSON.contains(UInt8(ascii: "\n")) { return (words, unfinishedWord(possibleJSON, .quoted), nil) }
       var copy = self
       _ = try? copy.rereadAsWords()
       return copy.unfinished
@@ -496,7 +491,7 @@ public struct Tokenizer {
       }
       if case .braces = mode { variables.recordDollar() }
       variables.end(at: bytes.count)
-      var typed = word(bytes, countBeforeQuote == nil ? .bare : .quoted)
+      var typed = unfinishedWord(bytes, countBeforeQuote == nil ? .bare : .quoted)
       typed.variableParts = variables.found
       typed.expansions = expansions
       if case .quote(let quote)? = opening { return (words, typed, quote) }
@@ -504,11 +499,19 @@ public struct Tokenizer {
     }
   }
 
+  private func unfinishedWord(_ bytes: [UInt8], _ origin: Word.Origin) -> Word {
+    var word = Word(bytes, line: wordStart.line, column: wordStart.column, origin: origin)
+    word.span = wordOffset..<offset
+    return word
+  }
+
   /// The statement at the end of the input, as far as it goes. Nil if it has no words yet.
   var unfinishedStatement: Statement? {
     var all = words
     if case .systemLine = mode {
       all += systemLineWords(endingAt: offset)
+    } else if case .expansion = mode {
+      all.append(unfinishedWord(current, .quoted))
     } else if let (finished, typed, _) = unfinished {
       all = finished + (typed.span.isEmpty ? [] : [typed])
     }

@@ -9,6 +9,8 @@ package struct Draft {
   /// The position of a quote that is never closed.
   package private(set) var openQuote: Int?
   package private(set) var variables: [(name: String, range: Range<Int>)] = []
+  /// The text within each outermost `$(…)`.
+  package private(set) var substitutions: [Range<Int>] = []
 
   /// - Parameter isLast: true if no statements follow this one. The rest of the text stays plain.
   package init(
@@ -23,6 +25,11 @@ package struct Draft {
         variables.append((name, position..<end))
       }
       let statement = Self.read(byte, &tokenizer)
+      if let length = tokenizer.lengthOfOpenSubstitution, length > 0 {
+        let start = max(0, position + 1 - length)
+        if substitutions.last?.lowerBound == start { substitutions.removeLast() }
+        substitutions.append(start..<(position + 1))
+      }
       let place = tokenizer.place
       if place == .quoted, before != .quoted { openQuote = places.count }
       if before == .quoted {

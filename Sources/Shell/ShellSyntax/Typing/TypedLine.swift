@@ -8,7 +8,7 @@ import ShellLanguage
 ///     rest     /port
 ///     suffix   @3
 package struct TypedLine: Sendable {
-  /// The complete words of the statement at the cursor. After `| each` or `| put`, they begin with that keyword.
+  /// The complete words of the command at the cursor. After `| each` or `| put`, they begin with that keyword.
   package var words: [Word]
   /// The part of the current word before the cursor.
   package var typed: [UInt8]
@@ -33,6 +33,9 @@ package struct TypedLine: Sendable {
   /// True if the words are those of a `| put`, which takes no value.
   package let isPipedPut: Bool
 
+  /// The variables of the loops before the cursor.
+  package let loopVariables: [String]
+
   package var isInsideWord: Bool { !rest.isEmpty || !suffix.isEmpty }
 
   /// Nil if there is nothing to complete: in a comment, a here-document, or after an error.
@@ -44,12 +47,16 @@ package struct TypedLine: Sendable {
     _ text: some StringProtocol, cursor: Int? = nil, _ parser: Parser,
     isRevision: (ArraySlice<UInt8>) -> Bool = { _ in false }
   ) {
-    let line = Array(text.utf8)
+    var line = Array(text.utf8)
     let head = line.prefix(cursor ?? line.count)
-    guard let (tokenizer, consumer) = Self.tokenizer(after: head, parser), let unfinished = tokenizer.unfinished else {
-      return nil
+    guard let command = LastCommand(in: head, parser), let unfinished = command.tokenizer.unfinished else { return nil }
+    let tokenizer = command.tokenizer
+    // Leave out the bracket that closes a `$(…)`.
+    if let end = command.substitutionStart.flatMap({ ExpansionExtent.end(in: line[$0...]) }), end > head.count {
+      line.removeSubrange((end - 1)...)
     }
-    isPipedPut = consumer == .put
+    isPipedPut = command.isPipedPut
+    loopVariables = command.loopVariables
     words = unfinished.words
     typed = unfinished.typed.bytes
     isBare = unfinished.typed.origin == .bare
@@ -63,23 +70,6 @@ package struct TypedLine: Sendable {
     guard end < line.count else { return }
     let isBeforeOperator = quote == nil && head.last != UInt8(ascii: "\\") && "|<>&".utf8.contains(line[end])
     if !isBeforeOperator { readRestOfWord(in: line, after: tokenizer, isRevision) }
-  }
-
-  /// A tokenizer that has read the text, or only its part from the last `each` or `put` after a pipe on.
-  private static func tokenizer(after text: ArraySlice<UInt8>, _ parser: Parser) -> (Tokenizer, Consumer.Kind?)? {
-    var start = 0
-    var kind: Consumer.Kind?
-    for _ in 0...Consumer.limitPerLine {
-      var tokenizer = Tokenizer(rule: parser.systemLineRule)
-      tokenizer.offset = start
-      guard (try? tokenizer.read(text[start...])) != nil else { return nil }
-      guard tokenizer.place != .comment, let statement = tokenizer.unfinishedStatement,
-        let consumer = parser.typedConsumer(in: statement, parsedAs: parser.parse(statement))
-      else { return (tokenizer, kind) }
-      kind = consumer.kind
-      start = text.count - consumer.length
-    }
-    return nil
   }
 
   /// The text of the word up to and including the quote that is open at the cursor: as typed, and unquoted.

@@ -18,10 +18,9 @@ import Testing
 struct CommandTableClusterTests {
   /// - Returns: the error's message, and the requests that were sent.
   private func enter(_ line: String, on stage: Stage) async throws -> (error: String?, requests: [String]) {
-    let statement = try #require(try Tokenizer.statements(in: line, rule: stage.session.systemLineRule).first)
     var message: String?
     do {
-      try await PromptInterpreter(session: stage.session).run(statement)
+      try await PromptInterpreter(session: stage.session).run(typed: line)
     } catch {
       message = ShellError(any: error).message
     }
@@ -32,7 +31,7 @@ struct CommandTableClusterTests {
     "A pasted line with a second client doesn't run at all",
     arguments: [
       "| xargs -n1 etcdctl del", "| cat | etcdctl put k", "| xargs -I{} sh -c 'etcdctl del {}'", "| xargs /bin/etcdctl",
-      "| while read k; do sudo ETCDCTL_API=3 etcdctl del $k; done", "> /dev/null && etch del k", "| etch",
+      "| while read k; do sudo ETCDCTL_API=3 etcdctl del $k; done", "> out && etch del k", "| etch",
       "| xargs etcdctl --endpoints 127.0.0.1:1 del",
     ])
   func pastedPipeline(rest: String) async throws {

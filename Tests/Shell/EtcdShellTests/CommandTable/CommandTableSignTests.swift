@@ -11,7 +11,7 @@ struct CommandTableSignTests {
   @Test(
     "A pipe and a file get the command's output, and change no other key",
     arguments: TestTier.sample(
-      Command.names { !["echo", "alias", "let", "exit", "lab partition"].contains($0.name) }, every: 3))
+      Command.names { !["alias", "let", "exit", "lab partition", "test", "[", "true"].contains($0.name) }, every: 3))
   func output(name: String) async throws {
     let command = Command.named(name)
     func steps(_ end: String) async throws -> [Stage.Step] {

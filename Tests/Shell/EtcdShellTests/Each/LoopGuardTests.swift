@@ -52,6 +52,13 @@ struct LoopGuardTests {
     }
   }
 
+  /// The loop with `each`, and one of the other ways to write it.
+  private static func loops(over listing: String, _ body: String) -> [String] {
+    let blocks = [body, "if [ -n \"$k\" ]; then\n\(body)\nfi", "false || \(body)"]
+    return ["\(listing) | each k \(body)"]
+      + TestTier.sample(blocks, every: 3, for: listing + body).map { "for k in $(\(listing)); do\n\($0)\ndone" }
+  }
+
   private struct Result: Equatable {
     var hasFailed: Bool
     var showsSecret: Bool
@@ -99,17 +106,21 @@ struct LoopGuardTests {
   func selection(name: String) async throws {
     let untouched = try await run("echo")
     for body in Self.bodies(of: name) {
-      for (listing, _) in Self.listings(of: "/t/$empty").filter(\.hasKeys) {
-        let result = try await run("\(listing) | each k \(body)")
-        #expect(result.hasFailed && result.state == untouched.state, "\(listing) | \(body)")
+      func loops(over listing: String) -> [String] {
+        Self.loops(over: listing, body) + ["for k in $(\(listing)); do r=$(\(body)); done"]
+      }
+      let wrongLists =
+        Self.listings(of: "/t/$empty").filter(\.hasKeys).map(\.line)
+        + Self.listings(of: "/t/").filter(\.hasKeys).map { $0.line + " --exclude secrts" }
+      for loop in wrongLists.flatMap(loops) {
+        let result = try await run(loop)
+        #expect(result.hasFailed && result.state == untouched.state, "\(loop)")
       }
       for (listing, _) in Self.listings(of: "/t/").filter(\.hasKeys) {
-        let misspelt = try await run("\(listing) --exclude secrts | each k \(body)")
-        #expect(misspelt.hasFailed && misspelt.state == untouched.state, "\(listing) | \(body)")
-        let result = try await run("\(listing) --exclude password | cat | each k \(body)")
-        #expect(
-          result.state.filter { $0.contains("password") } == ["/t/b/password/port=\(Self.secret)"],
-          "\(listing) | \(body)")
+        for loop in loops(over: "\(listing) --exclude password | cat") {
+          let state = try await run(loop).state
+          #expect(state.filter { $0.contains("password") } == ["/t/b/password/port=\(Self.secret)"], "\(loop)")
+        }
       }
     }
   }
@@ -122,8 +133,13 @@ struct LoopGuardTests {
     for (index, mode) in modes.enumerated() {
       let expected = try await run(body, mode)
       for (listing, _) in TestTier.sample(Self.listings(of: "/t/"), every: 4, for: body) {
-        #expect(try await run("\(listing) | each k \(body)", mode) == expected, "\(listing) | \(body) in mode \(index)")
+        for loop in Self.loops(over: listing, body) {
+          #expect(try await run(loop, mode) == expected, "\(loop) in mode \(index)")
+        }
       }
+      let substituted = try await run("r=$(\(body))", mode)
+      let allowedStates = [expected.state, try await run("echo", mode).state]
+      #expect(allowedStates.contains(substituted.state) && !substituted.showsSecret, "\(body) in mode \(index)")
     }
   }
 
@@ -137,12 +153,15 @@ struct LoopGuardTests {
     let listings = Self.listings(of: "/t/").filter { $0.hasKeys == hasKeys && $0.line != "member list" }
     for body in Self.bodies(of: name) {
       for (listing, _) in TestTier.sample(listings, every: 3, for: name) {
-        let (loop, lines) = ("\(listing) | each k \(body)", try await unrolled(listing, body))
+        let lines = try await unrolled(listing, body)
         for (index, mode) in modes.enumerated() {
-          let (actual, expected) = (try await run(loop, mode), try await run(lines, mode))
-          #expect(actual == expected, "\(loop) in mode \(index)")
-          guard index == 0, hasKeys, !actual.hasFailed, actual.state != untouched.state else { continue }
-          #expect(try await run("\(loop)\nundo").state == untouched.state, "undo of \(loop)")
+          let expected = try await run(lines, mode)
+          for loop in Self.loops(over: listing, body) {
+            let actual = try await run(loop, mode)
+            #expect(actual == expected, "\(loop) in mode \(index)")
+            guard index == 0, hasKeys, !actual.hasFailed, actual.state != untouched.state else { continue }
+            #expect(try await run("\(loop)\nundo").state == untouched.state, "undo of \(loop)")
+          }
         }
       }
     }

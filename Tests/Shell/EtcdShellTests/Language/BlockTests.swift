@@ -12,7 +12,7 @@ import Testing
 @Suite("Lists, conditions and loops", .timeLimit(.minutes(10)))
 struct BlockTests {
   @Test(
-    "They mean what they mean in Bash, in a file and in a pipe",
+    "They mean what they mean in Bash, in a file, in a pipe and at the prompt",
     arguments: [
       ("set -euo pipefail\nset -e -o nounset\necho a; echo b;\necho \"c;\" && echo d ||\nexit 1", "a|b|c;|d"),
       ("get /none || echo a; get /a >/dev/null && echo b || echo c; [ 1 = 2 ] && echo d\necho e", "a|b|e"),
@@ -50,7 +50,7 @@ struct BlockTests {
       ("if true; then exit; fi\necho never", ""),
     ])
   func accepted(lines: String, output: String) async throws {
-    for source in [ScriptCase.Source.file, .pipe] {
+    for source in ScriptCase.Source.allCases {
       let result = try await ScriptCase(lines, from: source)
       #expect(result.status == 0 && result.output == output && result.changes == [], "\(source): \(result)")
     }
@@ -99,6 +99,8 @@ struct BlockTests {
   func errorInCondition(condition: String, message: String) async throws {
     let lines = "if \(condition); then put /b 1; else put /c 1; fi\nput /d 1"
     try await ScriptCase(lines) { $0.keepsGoing = true }.expectRefusal(message)
+    let typed = try await ScriptCase(lines, from: .prompt)
+    #expect(typed.status != 0 && typed.changes == [], "\(typed)")
   }
 
   @Test("An outage or a denial takes no branch, except for a health command", arguments: Command.names { $0.no != nil })
@@ -207,6 +209,29 @@ struct BlockTests {
       "etch --nodes 1 -f script & until [ -e ready ]; do sleep 0.01; done; kill $!; wait $!")
     #expect(output.status == 143 && output.errorText.contains("interrupted by SIGTERM"), "\(output)")
     #expect(!output.errorText.contains("gave up"))
+  }
+
+  @Test(
+    "A script takes the reads that the prompt takes",
+    arguments: [
+      ("n=$(get /t/ --prefix --count-only); echo $n; get /none --count-only", "2|0"),
+      ("diff -r /t/a /t/b --keys-only", "~ /t/a/x"), ("diff /t/a/ /t/b/ >/dev/null || echo differs", "differs"),
+    ])
+  func reads(lines: String, output: String) async throws {
+    for source in ScriptCase.Source.allCases {
+      let result = try await ScriptCase(lines, from: source)
+      #expect(result.status == 0 && result.output == output, "\(source): \(result)")
+    }
+    try await ScriptCase("etcdctl get /a --count-only").expectRefusal("--write-out=fields")
+  }
+
+  @Test(
+    "A script puts keys where the prompt does",
+    arguments: [
+      ("mkdir /d\nmv /a /d\ncp /n /d", ["/d/a=one", "/d/n=5", "-/a"]), ("cd /t\ncd ..\nput b 1", ["/b=1"]),
+    ])
+  func places(lines: String, changes: [String]) async throws {
+    for source in ScriptCase.Source.allCases { #expect(try await ScriptCase(lines, from: source).changes == changes) }
   }
 
   @Test func secretInTest() async throws {

@@ -17,7 +17,9 @@ struct CarryOverTests {
     "del /app/", "del -r /app/$empty", "put /app/$empty/a 1", "put KEY $word", "put KEY $unset", "put KEY $(date)",
     "put KEY `date`", #"put KEY {"a": "$word"}"#, #"put KEY {"\$a": 1}"#, #"put KEY {"$a": 1}"#, "put KEY <file",
     "put KEY >=1", "put KEY 1 2>/dev/null", "set readonly on", "mv KEY .", "assert value(KEY) < 9",
-    "assert version(/app/*) = 0", "txn if version(/app/) = 0 then put KEY 1", "$word KEY",
+    "mkdir /d; mv KEY /d", "cd /app; cd ..", "[ a = b ]", "for k in $(keys /app); do del $k --yes; done",
+    "if get KEY; then put KEY 1; else put /new 2; fi", "assert version(/app/*) = 0",
+    "txn if version(/app/) = 0 then put KEY 1", "$word KEY",
   ]
   private static let pipelines = [
     "get KEY | put KEY", "get KEY | tr 8 9 | put KEY", "cat KEY | sed s/8/88/ | cat | put KEY",
@@ -56,7 +58,7 @@ struct CarryOverTests {
   @Test(
     "No spelling is offered for a line that the prompt refuses too",
     arguments: [
-      ("del /app/port && lock /l true | wc -l | put /new", "on its own line"),
+      ("del /app/port && lock /l true | wc -l | put /new", "store the result"),
       ("cat /app/port > out.txt && rm /app/port", "did you mean `get KEY`"),
     ])
   func refusedEverywhere(line: String, remedy: String) async throws {
@@ -83,13 +85,15 @@ struct CarryOverTests {
     var counts: [String: Int] = [:]
     for _ in 0..<TestTier.count(everyday: 120, merge: 500) {
       let line = makeLine(using: &random)
-      let typed = try await run(line, in: .prompt).keys
+      let (typedOutcome, typed) = try await run(line, in: .prompt)
       let (outcome, keys) = try await run(line, in: .script)
       if keys == typed {
         counts[keys == untouched ? "no change" : "same change", default: 0] += 1
       } else {
         counts["refused", default: 0] += 1
-        #expect(outcome.status != 0 && keys == untouched, "\(line)")
+        // Only the prompt asks questions, and it checks some mistakes of a list earlier.
+        let hasStopped = outcome.status != 0 && (keys == untouched || line.contains(/[;&]|\|\|/))
+        #expect(hasStopped || (typedOutcome.status != 0 && typed == untouched), "\(line): \(outcome) \(typedOutcome)")
       }
     }
     print("lines as scripts: \(counts)")

@@ -116,11 +116,11 @@ struct DescriptorLimitTests {
     )
     try terminal.wait(for: "etch:")
     try terminal.run("put a precious")
-    for _ in 0..<limit { try terminal.run("watch b > /dev/null &") }
+    for _ in 0..<limit { try terminal.run("watch b >> /dev/null &") }
     // The jobs leave one or two descriptors, which may be enough for a pipe.
     let piped = try terminal.run("get a | cat").lowercased()
     #expect(piped.contains("precious") || piped.contains("too many open files"))
-    for line in ["watch b > /dev/null &", "browse", "top", "make-mirror -y unix://none.sock"] {
+    for line in ["watch b >> /dev/null &", "browse", "top", "make-mirror -y unix://none.sock"] {
       #expect(try terminal.run(line).lowercased().contains("too many open files"), "\(line)")
     }
     #expect(try terminal.run("help watch").contains("--prefix"), "the text is printed without the pager")

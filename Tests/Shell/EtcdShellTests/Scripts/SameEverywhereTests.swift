@@ -23,7 +23,7 @@ struct SameEverywhereTests {
   private static let endings = ["", "", "put /out", "put /db/password", "put /out 1", "tee out.txt"]
   private static let commands = [
     "put /db/password \(secret)", "put /out {\"a\": \"$v\"}", "user add joe:\(secret)", "put /out $(date)", "$c /k",
-    "del /k && del /n", "get /k >> out.txt", "put /out 1;", "get /k --prefx", "del --prefix /$empty",
+    "get /k >> out.txt", "put /out 1;", "get /k --prefx", "del --prefix /$empty",
   ]
 
   private static func line(_ random: inout SeededGenerator) -> String {
@@ -105,7 +105,7 @@ struct SameEverywhereTests {
     "The secret in a refused line is hidden",
     arguments: [
       "printf %s \(secret) | base64 | put /db/password", "ls /one | each k put $k/password a; \(secret)",
-      "sudo etcdctl put /a 1 && sudo etcdctl user add joe:\(secret)", "!echo \(secret) | each | put /db/password $p",
+      "sudo etcdctl put /a && sudo etcdctl user add joe:\(secret)", "!echo \(secret) | each | put /db/password $p",
     ])
   func secretsInRefusedLine(line: String) async throws {
     let result = try await result(of: line)

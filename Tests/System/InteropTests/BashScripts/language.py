@@ -20,7 +20,7 @@ from compare import VARIABLES, Stage
 PRELUDE = r"""set -euo pipefail
 put() { etcdctl put -- "$@"; }
 del() { etcdctl del -- "$@"; }
-get() { etcdctl get --keys-only -- "$1" | grep -q . && etcdctl get --print-value-only -- "$1"; }
+get() { [ -n "$(etcdctl get --keys-only -- "$1")" ] && etcdctl get --print-value-only -- "$1"; }
 keys() { etcdctl get --prefix --keys-only -- "$1" | sed '/^$/d'; }
 """
 TEXTS = ["a", "8080", "'a  b'", "'-n'", "'*'", "'$(put /ran 1)'", "'x; del /z'", r"$'two\nlines'", "'$V'", '"it\'s"', "é/ü.tar.gz",

@@ -1,19 +1,21 @@
-import KeyCommands
 import Scripting
 import ShellCore
 import ShellFlags
 import ShellSyntax
 
-/// Decides whether the command of an `each` can run before the user has confirmed it, because it has no lasting effect
+/// Decides whether a command of a loop can run before the user has confirmed it, because it has no lasting effect
 /// except on keys.
-struct LoopPreview {
-  let session: Session
+package struct LoopPreview {
+  private let session: Session
 
   private static let groups: Set<Command.Group> = [.keys, .navigation, .revisions, .v2, .session]
   private static let effects: Effects = [.readsKeys, .writesKeys, .readsFiles, .readsInput, .runsLines, .configures]
 
-  func isPossible(for parsed: CommandTable.Parsed) async -> Bool {
-    guard parsed.command === Command.source else { return changesOnlyKeys(parsed) }
+  package init(session: Session) { self.session = session }
+
+  /// Also looks into the file of a `source`.
+  package func isPossible(for parsed: CommandTable.Parsed) async -> Bool {
+    guard parsed.command.name == "source" else { return changesOnlyKeys(parsed) }
     guard parsed.redirection == nil, parsed.words[0].valueParts.isEmpty, parsed.pending == nil,
       !session.isSpecialFile(sourcing: parsed.words[0]), let reader = try? session.reader(sourcing: parsed.words[0])
     else { return false }
@@ -34,7 +36,7 @@ struct LoopPreview {
   }
 
   /// - Parameter isStored: true if a program only computes a value, and so may run, as in an atomic script.
-  private func changesOnlyKeys(_ parsed: CommandTable.Parsed, isStored: Bool = false) -> Bool {
+  func changesOnlyKeys(_ parsed: CommandTable.Parsed, isStored: Bool = false) -> Bool {
     var isStored = isStored
     for layer in parsed.layers {
       if let pending = layer.pending {
@@ -44,14 +46,14 @@ struct LoopPreview {
       }
       let command = layer.command
       // `exit` would drop the writes, `cd` would outlast a no, `log` needs the real history, and an alias may be anything.
-      let isExcluded = [Command.source, .each, .exit, .log, .alias, .changeDirectory].contains { $0 === command }
+      let isExcluded = ["source", "each", "exit", "log", "alias", "cd"].contains(command.name)
       // A condition may no longer hold after the question, and the overlay's revisions are not the real ones.
       let hasCondition = command.syntax == .requests || command.syntax == .comparisons
       let format = layer.flags.given(GlobalFlags.format) ?? session.settings.format
       let showsRevision = layer.effects.writes && (isStored || format != .simple)
       // A pause or a wait expects the earlier writes to have reached the cluster.
       let waits =
-        command === Command.sleep || command === Command.repeat
+        ["sleep", "repeat"].contains(command.name)
         || command.flags.contains { $0.name == "within" && layer.flags.isGiven($0) }
       let effects = isStored ? layer.effects.subtracting(.runsPrograms) : layer.effects
       guard !isExcluded, !hasCondition, !showsRevision, !waits, Self.groups.contains(command.group),

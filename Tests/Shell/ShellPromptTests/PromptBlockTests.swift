@@ -1,0 +1,108 @@
+import EtcdAPI
+import ShellLanguage
+import TestSupport
+import Testing
+
+@testable import ShellCore
+@testable import ShellPrompt
+@testable import ShellTestSupport
+
+@Suite("Blocks at the prompt", .timeLimit(.minutes(5)))
+struct PromptBlockTests {
+  /// - Returns: the questions, the output and the errors.
+  @discardableResult
+  private func enter(_ line: String, at prompt: AnsweredPrompt, answering answers: String...) async throws -> String {
+    let (session, sink) = (prompt.captured.session, prompt.captured.sink)
+    let (output, errors) = (sink.output.count, sink.errors.count)
+    prompt.person.answers.withLock { $0 = answers }
+    var failure = ""
+    do {
+      try await PromptInterpreter(session: session).run(typed: line)
+    } catch {
+      failure = ShellError(any: error).text()
+    }
+    let questions = prompt.person.questions.withLock { exchange(&$0, with: []) }.map { "asked: \($0)\n" }.joined()
+    return questions + sink.output.dropFirst(output) + sink.errors.dropFirst(errors) + failure
+  }
+
+  @Test("A `for` is previewed, confirmed once, and undone whole")
+  func preview() async throws {
+    let prompt = try await AnsweredPrompt(keys: ["/t/a", "/t/b", "/t/c"])
+    let before = try await prompt.contents
+    let loop = "for k in $(keys /t/); do\n  [ $k = /t/c ] && continue\n  put $k $(($(get $k) + 1)); del /t/c\ndone"
+    let declined = try await enter(loop, at: prompt, answering: "n")
+    #expect(
+      declined.contains("overwrite 2") && declined.contains("delete 1") && !declined.contains("OK"), "\(declined)")
+    #expect(try await prompt.contents == before)
+    #expect(try await enter(loop, at: prompt, answering: "y").ranges(of: "asked:").count == 1)
+    #expect(try await prompt.contents == ["/t/a=2", "/t/b=2"])
+    try await enter("undo", at: prompt, answering: "y")
+    #expect(try await prompt.contents == before)
+  }
+
+  @Test("Its programs run once, and a key that changes during the question is not written")
+  func exactly() async throws {
+    let prompt = try await AnsweredPrompt(keys: ["a"])
+    let folder = TemporaryFolder()
+    try await enter("for k in b; do put $k $(echo x | tee -a \(folder.file("log"))); done", at: prompt, answering: "y")
+    #expect(try folder.read("log") == "x\n")
+    prompt.person.meanwhile.withLock { $0 = { _ = try await prompt.etcd.put(PutRequest("a", "other")) } }
+    #expect(try await enter("for k in a b; do del $k; done", at: prompt, answering: "y").contains("in the meantime"))
+    #expect(try await prompt.contents == ["a=other", "b=x"])
+  }
+
+  @Test(
+    "Other loops that write ask first",
+    arguments: [
+      "while ! get b; do put b 1; put c 1; done", "for k in b c; do put $k 1; sleep 0; done",
+      "if true; then for k in b c; do txn put $k 1\ndone; fi",
+    ])
+  func question(loop: String) async throws {
+    let prompt = try await AnsweredPrompt()
+    #expect(try await enter(loop, at: prompt, answering: "n").contains("cannot preview"))
+    #expect(try await prompt.contents == [])
+    #expect(try await enter(loop, at: prompt, answering: "y").ranges(of: "asked:").count == 1)
+    #expect(try await prompt.contents == ["b=1", "c=1"])
+    try await enter("undo", at: prompt, answering: "y")
+    #expect(try await prompt.contents == [])
+  }
+
+  @Test(arguments: [
+    "for k in a; do get $k; done", "for k in a; do del $k --yes; done", "for k in $(keys x); do del $k; done",
+  ])
+  func noQuestion(loop: String) async throws {
+    #expect(try await !enter(loop, at: AnsweredPrompt(keys: ["a"])).contains("asked:"))
+  }
+
+  @Test("A previewed loop that fails writes nothing")
+  func failure() async throws {
+    let prompt = try await AnsweredPrompt(keys: ["a"])
+    #expect(try await enter("for k in a b; do mv $k /$k; done", at: prompt).contains("nothing was written"))
+    #expect(try await prompt.contents == ["a=1"])
+  }
+
+  @Test("An open block continues on the next line, and Ctrl-C ends a loop", arguments: ["xterm", "dumb"])
+  func terminal(type: String) throws {
+    let terminal = try PseudoTerminal.prompt(environment: ["TERM": type, "NO_COLOR": "1"])
+    terminal.type("for i in 1 2\rdo\r  echo round-$((i * 7))\rdone\r")
+    try terminal.wait(for: "round-14")
+    terminal.type("a=1; echo $((6 * 7)); while true; do a=1; done\r")
+    try terminal.wait(for: "42")
+    terminal.type("\u{3}")
+    try terminal.wait(for: "etch:")
+    terminal.type("echo $((a + 98))\r")
+    try terminal.wait(for: "99")
+  }
+
+  @Test("A block is one entry in the history, and ~/.etchrc takes blocks too")
+  func history() throws {
+    let folder = TemporaryFolder()
+    try folder.write("if true; then\n  n=20\nfi\n", to: ".etchrc")
+    let terminal = try PseudoTerminal.prompt(environment: ["HOME": folder.path, "NO_COLOR": "1"])
+    terminal.type("if true; then\rn=$((n + 1))\recho is-$n\rfi\r")
+    try terminal.wait(for: "is-21")
+    try terminal.wait(for: "etch:")
+    terminal.type("\u{1b}[A\r")
+    try terminal.wait(for: "is-22")
+  }
+}
