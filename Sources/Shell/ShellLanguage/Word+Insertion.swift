@@ -27,6 +27,7 @@ extension Word {
     var filler = json.map { JSONFiller(for: self, $0) }
     var marks = unboxedMarks
     var result: [UInt8] = []
+    result.reserveCapacity(2 * bytes.count)
     var position = 0
     for insertion in insertions {
       let value = insertion.value

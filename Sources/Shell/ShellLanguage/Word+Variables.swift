@@ -95,7 +95,7 @@ extension Word {
   }
 
   /// True for letters, digits and underscores.
-  public static func isNameCharacter(_ byte: UInt8) -> Bool {
+  @inlinable public static func isNameCharacter(_ byte: UInt8) -> Bool {
     switch byte {
     case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
       UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"):
@@ -103,4 +103,10 @@ extension Word {
     default: false
     }
   }
+}
+
+// In another module, these loops would copy each word.
+extension [Word] {
+  package var mayHaveVariables: Bool { indices.contains { self[$0].mayHaveVariables } }
+  package var haveExpansions: Bool { indices.contains { !self[$0].expansions.isEmpty } }
 }

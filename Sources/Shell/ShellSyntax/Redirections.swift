@@ -34,6 +34,7 @@ package struct Redirections: Sendable {
 
   /// - Parameter words: empty, or the words from an operator on.
   init(_ words: ArraySlice<Word>) {
+    if words.isEmpty { return }
     var rest = words
     if rest.first?.sign == .read {
       let sign = rest.removeFirst()

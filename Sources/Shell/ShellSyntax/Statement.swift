@@ -46,15 +46,24 @@ public struct Statement: Sendable, Equatable {
 
   /// True if no word has a variable, or anything that a ``TextRule`` examines. The words are then all that there is to
   /// know about a command that runs no other.
-  package var isPlain: Bool { !isBackground && position == .line && words.indices.allSatisfy { words[$0].isPlain } }
+  package var isPlain: Bool {
+    guard !isBackground, position == .line, !words.mayHaveVariables else { return false }
+    return words.indices.allSatisfy { Word.hasPlainEdges(words[$0].bytes) || words[$0].isPlain }
+  }
 }
 
 /// Decides whether the next line belongs to a statement that has a ``Statement/trailingOperator``.
 public typealias LineContinuation = @Sendable (Statement) -> Bool
 
 extension Word {
+  /// A quick test that spares most words a copy.
+  fileprivate static func hasPlainEdges(_ bytes: [UInt8]) -> Bool {
+    func isPlain(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "/") || isNameCharacter(byte) }
+    return bytes.count > 1 && isPlain(bytes[0]) && isPlain(bytes[1]) && isPlain(bytes[bytes.count - 1])
+  }
+
   fileprivate var isPlain: Bool {
-    if mayHaveVariables || mayBeShellSyntax { return false }
+    if mayBeShellSyntax { return false }
     guard endsBare, let last = bytes.last else { return !endsInEscapedBlank }
     return !last.isOperatorSign && last != UInt8(ascii: ";") && last != UInt8(ascii: "&")
   }

@@ -22,7 +22,7 @@ extension Word {
   var joinsCommands: Bool { bytes.count <= 2 && isBare && valueParts.isEmpty && ["&&", "||", "|"].contains(text) }
 
   /// True for a separator, and for a keyword such as `then` if it is the first word of its command.
-  func mayPrecedeCommand(isFirst: Bool) -> Bool {
+  @inline(__always) func mayPrecedeCommand(isFirst: Bool) -> Bool {
     guard endsBare, let last = bytes.last else { return false }
     if last == UInt8(ascii: ";") { return true }
     if last == UInt8(ascii: "&") || last == UInt8(ascii: "|") { return bytes.count == 2 && joinsCommands }

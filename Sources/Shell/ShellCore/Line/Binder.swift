@@ -21,7 +21,7 @@ struct Binder {
   /// The bytes of the words that variables have filled.
   private var expandedSize = 0
 
-  init(statement: Statement, table: CommandTable, expander: VariableExpander?) {
+  @inline(__always) init(statement: Statement, table: CommandTable, expander: VariableExpander?) {
     self.statement = statement
     self.table = table
     self.expander = expander

@@ -15,7 +15,7 @@ package struct VariableExpander {
   var isSample = false
 
   /// The members of JSON Schema and OpenAPI documents that look like variables.
-  private static let schemaKeywords: Set = ["id", "ref", "schema"]
+  private static let schemaKeywords = ["id", "ref", "schema"]
 
   package init(_ variables: Variables, _ table: CommandTable, directory: [UInt8] = [], keepsDocuments: Bool = false) {
     self.variables = variables

@@ -19,7 +19,12 @@ package indirect enum LineKind: Sendable {
   /// - Parameter exported: the variables from earlier `export` lines.
   package init(_ statement: Statement, _ table: CommandTable, _ settings: Settings, exported: [String: Word] = [:]) {
     self = .own
-    let words = statement.words.drop { $0.isKeyword("$") }  // A shell prompt that was copied with the line.
+    let all = statement.words
+    guard all.indices.contains(where: { all[$0].isClientVariable || ProgramName.isAtEnd(of: all[$0].bytes[...]) })
+    else {
+      return
+    }
+    let words = all.drop { $0.isKeyword("$") }  // A shell prompt that was copied with the line.
     guard let name = words.first?.text, settings.aliases[name] == nil else { return }
     if name == "export", words.contains(where: \.isClientVariable) {
       self = .export(Array(words.dropFirst()))

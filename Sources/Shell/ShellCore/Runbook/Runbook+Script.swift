@@ -13,7 +13,7 @@ extension Runbook {
   /// Those among them that would change keys, or decide where later lines do.
   private static let changingCommands: Set = ["cd", "cp", "mv", "rm", "set"]
   /// Those that a Unix shell has for changing local files.
-  private static let fileCommands: Set = ["cp", "mkdir", "mv", "rm", "rmdir"]
+  private static let fileCommands: Set = ["cp", "find", "mkdir", "mv", "rm", "rmdir"]
   /// The commands that mean the same in etch and in Bash.
   private static let sharedCommands: Set = ["echo", "exit", "sleep"]
 
@@ -40,6 +40,13 @@ extension Runbook {
   ///
   /// - Returns: false for an `export` line, which the check has already applied, so that nothing is left to run.
   package mutating func admit(_ line: Line, of kind: LineKind) async throws -> Bool {
+    // Most lines are a valid `put` or `del`, which nothing below concerns.
+    if case .own = kind, case .success(let parsed) = line.command, parsed.command.plainWrite != nil,
+      parsed.nesting == nil
+    {
+      mayPrecedePassword = false
+      return true
+    }
     if mayBePassword(line, of: kind) {
       throw ShellError(
         "this line is not a command; it is not shown, because it may be a password",

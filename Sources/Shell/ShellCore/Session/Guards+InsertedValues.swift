@@ -6,8 +6,9 @@ extension Guards {
     if mayWrite, !parsed.flags.isEmpty, let word = parsed.flags.typed.first(where: { $0.word.flaw != nil })?.word {
       throw word.errorForFlaw
     }
-    for index in parsed.words.indices where parsed.words[index].origin == .variable || parsed.words[index].flaw != nil {
+    for index in parsed.words.indices where parsed.words[index].origin != .bare {
       let word = parsed.words[index]
+      guard word.origin == .variable || word.flaw != nil else { continue }
       let parameter = parsed.command.parameter(at: index)
       let isName = parameter.isKey || parameter.kind == .directory
       if mayWrite, let flaw = word.flaw {

@@ -9,7 +9,7 @@ extension Parser {
   ///
   /// - Returns: the first error.
   func readExpansions(in command: inout SimpleCommand, _ context: Context) -> Problem? {
-    guard command.words.contains(where: \.mayHaveVariables) || command.redirections.input != nil else { return nil }
+    guard command.words.haveExpansions || command.redirections.input != nil else { return nil }
     for (index, word) in command.ownWords.enumerated() where !word.expansions.isEmpty {
       do throws(ShellError) {
         let count = command.substitutions.count
