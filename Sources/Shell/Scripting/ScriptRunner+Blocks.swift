@@ -14,7 +14,7 @@ extension ScriptRunner {
       block = try await reader.block(beginningWith: first, blocks)
     } catch {
       end(first, with: session.script.haltReason ?? error, &outcome)
-      return outcome.isOver = true
+      return stop(&outcome)
     }
     guard let block else {
       let (line, kind) = runbook.read(first)
@@ -27,7 +27,7 @@ extension ScriptRunner {
       let lines = block.steps.map { runbook.read($0.statement).line }
       if !isStartupFile { lines.forEach(session.recordFailure) }
       let guardsLaterLines = lines.contains { $0.decidesNextLines || $0.isRefusedGuard }
-      if guardsLaterLines || block.steps.contains(where: \.wantsAnswer) { outcome.isOver = true }
+      if guardsLaterLines || block.steps.contains(where: \.wantsAnswer) { stop(&outcome) }
       return
     }
     var host = ScriptHost(runner: self, runbook: runbook, outcome: outcome)
@@ -63,7 +63,7 @@ private struct ScriptHost: BlockHost {
     } catch {
       var host = run.host
       host.exitRequest = error as? ExitRequest
-      host.outcome.isOver = true
+      if host.exitRequest == nil { runner.stop(&host.outcome) }
       return host
     }
   }
@@ -71,7 +71,7 @@ private struct ScriptHost: BlockHost {
   mutating func run(_ step: Block.Step) async throws -> StepResult {
     let (line, kind) = runbook.read(step.statement)
     let result = try await runner.admitAndRun(
-      step.statement, as: step.wantsAnswer ? line.asked : line, of: kind, step: step, &runbook, &outcome)
+      step.statement, as: line.placed(as: step), of: kind, step: step, &runbook, &outcome)
     // What depends on the answer may guard the later lines, so an error in its place stops even `keep-going`.
     if case .failed = result, step.wantsAnswer { throw Stop() }
     if outcome.isOver { throw Stop() }

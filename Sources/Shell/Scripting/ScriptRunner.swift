@@ -111,7 +111,7 @@ package struct ScriptRunner: Sendable {
     outcome.isInEtcdctlLine = kind.isForEtcdctl
     defer {
       outcome.isInEtcdctlLine = false
-      if interpreter == nil, line.isRefusedGuard { outcome.isOver = true }
+      if interpreter == nil, line.isRefusedGuard { stop(&outcome) }
     }
     let lastInputLine = reader.lineNumber
     do {
@@ -291,6 +291,16 @@ package struct ScriptRunner: Sendable {
       showFrame(of: statement, ShellError(any: error), outcome)
     }
     outcome.isOver = !continuesAfterError
+  }
+
+  /// Ends the script after an error in a line that may guard the later ones. `~/.etchrc` continues without its writes,
+  /// because it may still have to set `readonly`.
+  func stop(_ outcome: inout Outcome) {
+    guard !isStartupFile, !outcome.isOver else { return }
+    outcome.isOver = true
+    if !Task.isCancelled {
+      session.console.writeErrorLine("the script stops here, because later lines may depend on this one")
+    }
   }
 
   private func report(_ error: ShellError, in statement: Statement, _ outcome: inout Outcome) {

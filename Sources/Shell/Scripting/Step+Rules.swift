@@ -3,8 +3,6 @@ import ShellLanguage
 import ShellSyntax
 
 extension Block.Step {
-  package var wantsAnswer: Bool { use == .answer || use == .optionalAnswer }
-
   /// Throws if the command would take the lines after the block as its input.
   func checkInput(of line: Line) throws(ShellError) {
     guard let parsed = line.knownCommand, parsed.redirection?.input == nil,
@@ -22,7 +20,7 @@ extension Block.Step {
     let isCondition = statement.position == .condition
     let remedy =
       if name == "get" {
-        "test one key with `get KEY`, or a directory with `ls DIR`; without `etcdctl`, --prefix or --missing-ok"
+        "test one key with `get KEY`, without `etcdctl`, --prefix or --missing-ok; for a directory or pattern, use `ls`"
       } else if isCondition {
         "use a command such as `get KEY`, `assert` or `[ … ]`; see `help language conditions`"
       } else {

@@ -46,7 +46,7 @@ package struct TestExpression {
     } else if let option, option.wholeMatch(of: /-[a-zA-Z]/) != nil {
       throw .badArguments(
         "\(option) could test a file or a key",
-        remedy: "for a key, write `if get KEY`; for a file, write `if env test \(option) FILE`", at: words.first)
+        remedy: "for a key, write `if get KEY`; for a file, write `if env test OPTION FILE`", at: words.first)
     } else {
       throw .badArguments(
         "a test takes -z, -n or !, or one of = != -eq -ne -lt -le -gt -ge with a space on each side",

@@ -282,7 +282,9 @@ extension CommandSpelling {
       advice: "etcd values are strings; use `get KEY` and `put KEY VALUE`"),
     Self("foreach", advice: "pipe a list to `each`, as in `ls /tenants | each t put $t/quota 100`"),
     Self("xargs", advice: "pipe a list to `each`, as in `grep -l done /jobs | each k del $k`"),
-    Self("[[", advice: "etch has no [[ … ]]; write [ … ]"),
+    Self("[[", advice: "etch has no [[ … ]]; write [ … ], or for a pattern, `echo \"$NAME\" | grep -q REGEX`"),
+    Self(":", advice: "to do nothing, write `true`; to require a variable, write `NAME=${NAME:?}`"),
+    Self("read", advice: "for the lines of a file, write `!cat FILE | each NAME COMMAND`"),
     Self("case", advice: "etch has no `case`; write `if` and `elif`"),
     Self(
       "function|local|return", advice: "etch has no functions; put the commands in a file, and run it with `source`"),
@@ -300,7 +302,8 @@ extension CommandSpelling {
     Self("undo list", advice: "use `undo --dry-run` to preview the next undo, or `history`"),
     Self("chmod|chown|setacl|grant", advice: "use `role grant-permission ROLE readwrite KEY`"),
     Self("getacl", advice: "use `role get ROLE`, or `can USER read KEY`"),
-    Self("unlock", advice: "list the background locks with `watches`, and release one with `unwatch NUMBER`"),
+    Self(
+      "unlock", advice: "take the lock with `lock NAME &`, and release it with `unwatch NUMBER`; `watches` lists them"),
     Self("unalias", advice: "an alias lasts until you exit; to change it, use `alias NAME COMMAND`"),
     Self("exec-watch", advice: "use `watch KEY -- PROGRAM`"),
     Self("jq|yq|sort|awk|cut|base64", advice: "pipe a command into the program, as in `get KEY | jq .`"),

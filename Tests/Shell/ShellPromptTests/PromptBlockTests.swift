@@ -94,6 +94,22 @@ struct PromptBlockTests {
     try terminal.wait(for: "99")
   }
 
+  @Test("After an error in a condition, ~/.etchrc still applies its settings")
+  func startupFile() async throws {
+    let folder = TemporaryFolder()
+    try folder.write(
+      """
+      if [ "$NO_SUCH" = a ]; then
+        context prod --endpoints 127.0.0.1:1
+      fi
+      :set readonly on
+      """, to: ".etchrc")
+    let terminal = try PseudoTerminal.prompt(environment: ["HOME": folder.path, "NO_COLOR": "1"])
+    #expect(try terminal.run("put a 1").contains("read-only"))
+    let output = try await folder.bash("HOME=$PWD etch --context prod get a")
+    #expect(output.errorText.contains("cannot be defined in a list or block"), "\(output)")
+  }
+
   @Test("A block is one entry in the history, and ~/.etchrc takes blocks too")
   func history() throws {
     let folder = TemporaryFolder()

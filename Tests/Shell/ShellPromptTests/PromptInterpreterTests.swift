@@ -39,7 +39,11 @@ struct PromptInterpreterTests {
       ("pwd && etcdctl --endpoints 127.0.0.1:1 put a 1", "", "other endpoints"),
       ("get a || delete b; put c 1", "", "corrected: get a || del b; put c 1"),
       ("put a 1; if true; then delete a; fi", "", "write `del a`"), ("put a 1; if true; then gt a; fi", "", "unknown"),
-      ("exists a || put a 1", "", "unknown command"), ("set -e; [ a = b ] && put a 1; put b 2", "b=2", "OK"),
+      ("exists a || put a 1", "", "unknown command"),
+      ("if cat a; then true; else put a 1; fi", "", "for keys, write get"),
+      ("if etcdctl get a; then true; else put a 1; fi", "", "never answers"),
+      ("if etcdctl endpoint health; then put a 1; fi", "a=1", "OK"),
+      ("set -e; [ a = b ] && put a 1; put b 2", "b=2", "OK"),
     ])
   func lists(line: String, contents: String, answer: String) async throws {
     let prompt = try await AnsweredPrompt()
@@ -52,6 +56,7 @@ struct PromptInterpreterTests {
     "ls && login joe:x", "ls; put /db/password x", "cd /secrets && put db x", "echo x > /db/password",
     "pwd; useradd joe:x", "echo -n x | etcdctl put /db/password", "!echo x | etcdctl put /db/password",
     "if get a; then put /db/password x; fi", "if true\nthen\n  login joe:x\nfi", "get a || user add joe:x",
+    "p=x; put /db/password $p",
     "for p in x y; do put /db/password $p; done", "for password in x; do echo; done",
     "for u in joe:x; do user add $u; done",
     "if get a | grep -q b; then put /db/password x; fi", "while [ $password != x ]; do sleep 1; done",

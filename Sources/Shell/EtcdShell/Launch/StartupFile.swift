@@ -24,14 +24,21 @@ struct StartupFile: Sendable {
     let bytes = try TextFileReader.text(of: self.bytes(), name: path)
     let reader = ScriptReader(name: path, completeText: bytes)
     reader.use(table.parser.systemLineRule)
+    var blocks = BlockReader(table.parser)
     while true {
       var name: String?
       var line = 1
       do throws(ShellError) {
         guard let statement = try reader.bufferedStatement() else { return contexts }
-        guard statement.words.first?.text == Command.context.name else { continue }
         line = statement.line
-        name = statement.words.dropFirst().first { !$0.looksLikeFlag }?.text
+        let commands = blocks.commands(in: statement)
+        guard let definition = commands.first(where: { $0.words[0].text == Command.context.name }) else { continue }
+        name = definition.words.dropFirst().first { !$0.looksLikeFlag }?.text
+        guard commands.count == 1, definition.position == .line else {
+          throw ShellError(
+            "a context cannot be defined in a list or block, because scripts read it without running the file",
+            remedy: "put it on a line of its own, outside any block", at: definition.words[0])
+        }
         if let word = statement.words.first(where: { String(validating: $0.bytes, as: UTF8.self) == nil }) {
           throw ShellError("\(word.shown) is not in UTF-8", remedy: "save the file as UTF-8", at: word)
         }

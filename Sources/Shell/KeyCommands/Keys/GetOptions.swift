@@ -106,8 +106,11 @@ enum GetFlags {
   /// True if the line reads one key, and can fail because it is missing.
   static func requiresKey(_ parsed: CommandTable.Parsed) -> Bool {
     let succeedsAnyway = [missingOK, countOnly, fromKey, Scope.prefix, Scope.directory].contains { parsed.flags[$0] }
-    return parsed.words.count == 1 && !succeedsAnyway && !parsed.context.isForEtcdctl
+    guard parsed.words.count == 1, !succeedsAnyway, !parsed.context.isForEtcdctl else { return false }
+    // `/app/` and `/app/*` are literal names in a script, but stand for many keys at the prompt.
+    return !parsed.words[0].endsInUnquotedSlash && !parsed.words[0].hasActiveWildcard
   }
+
   static let stream = Flag.bool(
     "stream",
     "ask the server to stream the result (etcd 3.7); rarely needed, because most ranges are already read in pages")

@@ -40,7 +40,7 @@ extension Binder {
     if let nested = call.commands.dropFirst().first(where: { $0.command === command }) {
       throw .badArguments(
         "a line can have only one `each`",
-        remedy: "put the inner `each` in a file, and run it with `each NAME source FILE`", at: nested.words[0])
+        remedy: "write the outer loop as `for NAME in $(LISTING); do …; done`", at: nested.words[0])
     }
     var body = consumer.statement
     body.words.removeFirst(each.words.count)

@@ -98,5 +98,5 @@ extension Invocation {
 
 extension Word {
   /// A directory from a listing counts too, because it doesn't stand for a key with that name either.
-  var endsInUnquotedSlash: Bool { bytes.last == DirectoryPath.separator && (endsBare || endsInListedDirectory) }
+  package var endsInUnquotedSlash: Bool { bytes.last == DirectoryPath.separator && (endsBare || endsInListedDirectory) }
 }

@@ -49,7 +49,7 @@ extension Invocation {
     } else if use == .reads, parameter.isKey, !parameter.isPrefix, !flags[Scope.prefix], !needsExactKey {
       if word.endsInUnquotedSlash { invocation.flags.switchOn(Scope.directory.flag, word: word) }  // As if with `-r`.
     }
-    if session.isTypedAtPrompt, word.isBare, !needsExactKey {
+    if session.isTypedAtPrompt, word.isBare, !needsExactKey, !(onlyReads && context.decidesBranch) {
       if parameter.isTriedAsTyped, !isNested {
         invocation.isFirstNameUnchecked = true
       } else if onlyReads {

@@ -90,12 +90,18 @@ package struct Line: Sendable {
     return line
   }
 
-  /// The same line, as one on whose "no" the script branches.
-  package var asked: Line {
+  /// The same line, in its place in a list or block.
+  package func placed(as step: Block.Step) -> Line {
+    step.wantsAnswer ? asked(decidesBranch: step.use == .answer) : self
+  }
+
+  /// The same line, as one whose "no" is wanted.
+  func asked(decidesBranch: Bool) -> Line {
     var line = self
     line.command = command.map { parsed in
       var parsed = parsed
       parsed.context.wantsAnswer = true
+      parsed.context.decidesBranch = decidesBranch
       return parsed
     }
     return line

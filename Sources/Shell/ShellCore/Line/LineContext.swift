@@ -19,6 +19,8 @@ package struct LineContext: Sendable {
 
   /// True if the script branches on the command's "no". A command such as `diff` then fails for it.
   package var wantsAnswer = false
+  /// True in a condition and before `||`, where the prompt must not answer for a name that it has guessed.
+  var decidesBranch = false
   package internal(set) var streams = Streams()
 
   package var isForEtcdctl: Bool { syntax == .etcdctlInBash }

@@ -136,23 +136,20 @@ package struct SecretFinder {
     }
   }
 
-  /// True if the words after `for` may have a secret: `for p in x y; do put /db/password $p; done`.
-  package func holdsSecret(inLoopHeader words: [Word], before commands: [Statement]) -> Bool {
-    guard let name = words.first else { return false }
-    let list = words.dropFirst(2)
-    if list.contains(where: hasSecretInExpansion) { return true }
-    let literals = list.filter { !$0.mayHaveVariables }
-    if literals.contains(where: { holdsSecret("\(name.text)=" + Quoting.quoted($0.bytes)) }) { return true }
-    // A variable is never a secret itself, so try each literal in its place.
-    return literals.contains { literal in
-      commands.contains { command in
-        let spellings = ["${\(name.text)}", "$" + name.text].map { Array($0.utf8) }
-        let filled = command.words.map { word in
-          spellings.contains(where: word.bytes.contains)
-            ? Word(spellings.reduce(word.bytes) { $0.replacing($1, with: literal.bytes) }) : word
-        }
-        return filled != command.words && !secrets(in: filled).isEmpty
+  /// True if one of a variable's values may be a secret: `for p in x y; do put /db/password $p; done`.
+  package func holdsSecret(in values: [Word], givenTo name: String, usedBy commands: [Statement]) -> Bool {
+    if values.contains(where: hasSecretInExpansion) { return true }
+    let spellings = ["${\(name)}", "$" + name].map { Array($0.utf8) }
+    let users = commands.filter { $0.words.contains { spellings.contains(where: $0.bytes.contains) } }
+    return values.contains { value in
+      if value.mayHaveVariables { return false }
+      // A variable is never a secret itself, so try the text in its place.
+      func filled(_ word: Word) -> Word {
+        guard spellings.contains(where: word.bytes.contains) else { return word }
+        return Word(spellings.reduce(word.bytes) { $0.replacing($1, with: value.bytes) })
       }
+      return holdsSecret("\(name)=" + Quoting.quoted(value.bytes))
+        || users.contains { !secrets(in: $0.words.map(filled)).isEmpty }
     }
   }
 

@@ -224,6 +224,7 @@ extension Invocation {
       inner.isBackground = false  // The & belongs to the wrapper.
     }
     inner.context.syntax = context.syntax
+    inner.context.decidesBranch = context.decidesBranch
     inner.context.wantsAnswer = context.wantsAnswer && (command.syntax == .assignment || command.name == "time")
     try await session.run(inner, on: output ?? divertedOutput)
   }

@@ -66,7 +66,7 @@ extension Session {
   private func value(of substitution: PendingWords.Substitution, for outer: CommandTable.Parsed, isAsked: Bool)
     async throws -> (value: InsertedValue, no: ShellError?)?
   {
-    let line = isAsked ? substitution.line.asked : substitution.line
+    let line = isAsked ? substitution.line.asked(decidesBranch: true) : substitution.line
     let place = line.statement.words[0]
     let runbook = Runbook(in: self)
     let command = try line.validCommand()
@@ -125,7 +125,7 @@ extension Session {
       guard (try? await (stagedOverlay ?? etcd).range(request).count) == 0 else { return }
       throw ShellError.badArguments(
         "\(word.shown) is a local path, but `\(command.name)` is etch's command, and finds no keys there",
-        remedy: "for files, write `env \(command.name)`; for keys, write `let NAME = \(command.name) …`", at: word)
+        remedy: "for files, put `env` before \(command.name); for keys, write `let NAME = COMMAND`", at: word)
     }
   }
 

@@ -31,6 +31,7 @@ struct PromptBlock: BlockHost {
           if case .advice(let advice) = command.meaning { throw .noEquivalent(advice) }
           if command.line.mistake == nil { try step.checkAnswer(of: command.line) }
           try interpreter.refuseMisplacedCommands(in: command)
+          try translator.refuseAmbiguousProgram(in: command)
           if command.needsApproval, step.statement.position != .line {
             let cause = command.reasons.joined(separator: "; ")
             throw ShellError("the block was not run", cause: cause, remedy: "write `\(command.statement.text)`")
@@ -129,6 +130,18 @@ extension Translator {
   /// A branch never depends on a translated command, whose "no" may not be that of the command that was typed.
   fileprivate func translate(_ step: Block.Step) -> [Translation] {
     step.use == .answer || step.use == .listWord ? [untranslated(step.statement)] : translate(single: step.statement)
+  }
+
+  /// Throws for `if cat /app/port`, where `cat` would be the system's, although it reads a key on a line of its own.
+  fileprivate func refuseAmbiguousProgram(in command: Translation) throws(ShellError) {
+    guard command.pasted == nil, command.line.call.innermost.first.command?.syntax == .program else { return }
+    var alone = command.typed
+    alone.position = .line
+    let translation = translate(command: alone)
+    guard translation.isChanged, translation.isValid, let name = translation.layers.last?.command.name else { return }
+    throw .badArguments(
+      "in a condition, this command may be a program or stand for etch's \(name)",
+      remedy: "for keys, write \(name); for the program, put `env` before it", at: alone.words[0])
   }
 
   /// A translator in which the variables that the block sets have made-up values.

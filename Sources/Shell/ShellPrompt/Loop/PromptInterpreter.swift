@@ -100,18 +100,16 @@ struct PromptInterpreter: Sendable {
   }
 
   private func execute(_ line: Line, of command: Translation, as step: Block.Step?) async throws {
-    var line = line
+    var line = command.pasted.map { line.pasted(asEtcdctl: $0.isForEtcdctl) } ?? line
     if let step {
       try step.checkAnswer(of: line)
-      if step.wantsAnswer { line = line.asked }
+      line = line.placed(as: step)
       if step.statement.position == .condition, case .success(let parsed) = line.command {
         try await session.refuseLocalFile(in: parsed)
       }
     }
-    guard let pasted = command.pasted else { return try await session.run(line, on: output, isInLoop: isInLoop) }
-    try await runbook.runAtTopLevel {
-      try await session.run(line.pasted(asEtcdctl: pasted.isForEtcdctl), on: output, isInLoop: isInLoop)
-    }
+    if command.pasted == nil { return try await session.run(line, on: output, isInLoop: isInLoop) }
+    try await runbook.runAtTopLevel { try await session.run(line, on: output, isInLoop: isInLoop) }
   }
 
   /// Reconnects a lost SSH tunnel before a command runs, when ssh can use the terminal to ask for a password.

@@ -26,8 +26,12 @@ struct Entry: Sendable {
     // Look for mistyped logins, unless the line translates to valid reads only, as `cat user:1` does.
     finder.suspectsTypos = commands.isEmpty || commands.contains { !$0.isValid || $0.makesChanges }
     let isRunAsTyped = statements == commands.map(\.statement)
-    let listsSecret = outline.loopHeaders.contains { finder.holdsSecret(inLoopHeader: $0, before: outline.commands) }
-    if listsSecret || (isRunAsTyped ? SecretFinder.announcesPassword(line) : finder.holdsSecret(line)) {
+    let lists = outline.loopHeaders.compactMap { words in words.first.map { ($0.text, Array(words.dropFirst(2))) } }
+    let assignments = outline.commands.compactMap { $0.words[0].assignment.map { ($0.name, [$0.value]) } }
+    let passesSecret = (lists + assignments).contains {
+      finder.holdsSecret(in: $1, givenTo: $0, usedBy: outline.commands)
+    }
+    if passesSecret || (isRunAsTyped ? SecretFinder.announcesPassword(line) : finder.holdsSecret(line)) {
       holdsSecret = true
       return
     }

@@ -36,6 +36,8 @@ package indirect enum Block: Sendable {
     package var use = Use.statement
     /// True before `|| true`.
     package var isAnswerIgnored = false
+
+    package var wantsAnswer: Bool { use == .answer || use == .optionalAnswer }
   }
 
   /// A word in the list of a `for`.

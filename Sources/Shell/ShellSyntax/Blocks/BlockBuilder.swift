@@ -187,7 +187,7 @@ struct BlockBuilder {
     return .badArguments(
       "expected \(expected), but found \(found)",
       remedy: isOperator
-        ? "a block takes no pipe or redirection; give it to the commands inside"
+        ? "a block takes no pipe or redirection; give it to the commands inside, or write `!cat FILE | each NAME COMMAND`"
         : "a keyword such as `then` needs a new line, or a semicolon and a space, before it", at: word)
   }
 }

@@ -31,7 +31,7 @@ package struct BlockReader {
     self.parser = parser()
   }
 
-  init(_ parser: Parser) { self.parser = parser }
+  package init(_ parser: Parser) { self.parser = parser }
 
   var isOpen: Bool { !open.isEmpty }
 
@@ -39,6 +39,13 @@ package struct BlockReader {
   mutating func split(_ line: Statement) throws(ShellError) {
     var rest: Statement? = line
     while let statement = rest { rest = try readPieces(from: statement) }
+  }
+
+  /// Reads a line only for its commands, each with its position. A line that can't be split counts as one.
+  package mutating func commands(in line: Statement) -> [Statement] {
+    pieces = []
+    guard (try? split(line)) != nil else { return [line] }
+    return pieces.compactMap { if case .command(let statement) = $0 { statement } else { nil } }
   }
 
   /// Reads a line. Returns nil if the block needs more.

@@ -22,12 +22,17 @@ extension TextRule {
     guard value.sourceIfLossy != nil else { return nil }
     return .badArguments(
       "the value would lose its quotes or backslashes",
-      remedy: "put it in single quotes; for JSON with variables, write `let \(name) = echo JSON`", at: value)
+      remedy: "put it in single quotes; for JSON with variables, write `let NAME = echo JSON`", at: value)
   }
 
   /// `[ $a = b`, `test -f FILE`
   static func malformedTest(_ site: Site) -> ShellError? {
     guard let name = site.command.command?.name, name == "[" || name == "test" else { return nil }
+    if let pattern = site.command.arguments.first(where: \.hasUnquotedWildcard) {
+      return .badArguments(
+        "a test compares whole texts, and takes no pattern",
+        remedy: "to match one, write `if echo \"$NAME\" | grep -q REGEX`; for a literal * or ?, quote it", at: pattern)
+    }
     do {
       _ = try TestExpression(site.command.arguments, isBracketed: name == "[", after: site.command.words[0])
       return nil
@@ -114,5 +119,11 @@ extension Word {
     let paths = Word(text.unquoted).assignment?.value.bytes.split(separator: UInt8(ascii: ":")) ?? [text.unquoted[...]]
     guard paths.contains(where: { $0.first == UInt8(ascii: "~") }) else { return nil }
     return .badArguments("~ is not supported here", remedy: "write $HOME; \(ShellError.adviceToQuote)", at: self)
+  }
+}
+
+extension Word {
+  fileprivate var hasUnquotedWildcard: Bool {
+    !isUnquotedJSON && BashText([self]).unquoted.contains(where: "*?".utf8.contains)
   }
 }

@@ -272,7 +272,7 @@ public struct Tokenizer {
         possibleJSON += input[start..<position]
         // Accept valid JSON as a word. Refuse invalid JSON of several lines, and reread other text as plain words.
         let isUndecided = possibleJSON.count == 1 && position > start && commandStart == words.count
-        let isEnded = isClosed || (!isUndecided && position < input.count && input[position] != 0)  // NUL is rejected above.
+        let isEnded = isClosed || (!isUndecided && position < input.count && input[position] != 0)
         if isClosed, JSONExtent.resemblesJSON(possibleJSON) || Word.Template(json: possibleJSON) != nil {
           takeJSON()
           lineStart = position - consumedOfLine

@@ -48,6 +48,8 @@ struct BlockTests {
       ("for i in 1 2; do if [ $i = 2 ]; then echo $last; fi; last=$i; done", "1"),
       ("if ! get /none; then exit; fi", ""),
       ("if true; then exit; fi\necho never", ""),
+      ("get /t || echo a; get t/a/x || echo b; if time ls t; then echo no; fi; v=x; [ ${v#*y} = x ]", "a|b"),
+      ("etcdctl del /none >/dev/null", ""),
     ])
   func accepted(lines: String, output: String) async throws {
     for source in ScriptCase.Source.allCases {
@@ -70,7 +72,8 @@ struct BlockTests {
       ("if !true; then del /a; fi", "negate"), ("if gte /a; then del /a; fi", "did you mean get"),
       ("if [[ a ]]; then del /a; fi", "no [["), ("if [ -f x ]; then del /a; fi", "env test"),
       ("[ a = a -o b = b ] && del /a", "a test takes"), ("a=1; [ $a=2 ] && del /a", "a test takes"),
-      ("[ 1 > 2 ] && del /a", "-gt"), ("for k in /t/*; do del $k; done", "wildcard"),
+      ("[ 1 > 2 ] && del /a", "-gt"), ("[ t/a = t/* ] || del /a", "no pattern"), ("get /t/ || del /a", "never answers"),
+      ("get /t/* || del /a", "never answers"), ("for k in /t/*; do del $k; done", "wildcard"),
       ("for k in $(get --prefix /t); do del $k; done", "--keys-only"), ("if true; then txn; fi", "further lines"),
       ("if txn put /b 1; then del /a; fi", "new line"), ("if true; then put /b x$1; fi", "special param"),
       ("if true; then put /b a;b; fi", "unquoted ;"), ("echo -e a", "only the option -n"), ("set +e", "keep-going"),
@@ -232,6 +235,11 @@ struct BlockTests {
     ])
   func places(lines: String, changes: [String]) async throws {
     for source in ScriptCase.Source.allCases { #expect(try await ScriptCase(lines, from: source).changes == changes) }
+  }
+
+  @Test(arguments: ["cd $HOME/backups", "d=$HOME/b; mkdir $d"])
+  func localDirectory(line: String) async throws {
+    try await ScriptCase("HOME=/home/joe\n\(line)\nput b 1").expectRefusal("local path")
   }
 
   @Test func secretInTest() async throws {

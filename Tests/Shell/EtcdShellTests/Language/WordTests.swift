@@ -86,7 +86,7 @@ struct WordTests {
       ("e=\np=/t/$e\ndel --prefix $p", "is empty"), ("e=\np=/t/$e/x\nput $p 1", "is empty"),
       ("e=\ndel --prefix ${u:-/t/$e}", "is empty"), ("k=a\ndel --prefix /t/${k#a}", "is empty"),
       ("ls /t | each t del --prefix /t/${t##*/}", "basename"), ("ls /t | each t del --prefix ${t%/}", "listed key"),
-      ("put /b $(ls /etc)", "`env ls`"), ("put /b $(grep root /etc/passwd)", "`env grep`"),
+      ("put /b $(ls /etc)", "`env` before ls"), ("put /b $(grep root /etc/passwd)", "`env` before grep"),
       ("e=\np=/t/$e\ndel --prefix \"${p%/}/\"", "empty variable"), ("del $(keys /t/)", "several lines"),
       ("del --prefix /t/ --exclude=$(get /doc | jq .none)", "is null"),
       ("assert --fails put /b $(get /none)\nput /c 1", "not found"),
