@@ -89,7 +89,7 @@ extension Word {
   public static func isVariableName(_ text: [UInt8]) -> Bool { isVariableName(text[...]) }
 
   /// This isn't generic, because across modules that would take ten times as long.
-  public static func isVariableName(_ text: ArraySlice<UInt8>) -> Bool {
+  @inlinable public static func isVariableName(_ text: ArraySlice<UInt8>) -> Bool {
     guard let first = text.first, !(UInt8(ascii: "0")...UInt8(ascii: "9")).contains(first) else { return false }
     return text.allSatisfy(isNameCharacter)
   }

@@ -1,4 +1,5 @@
 import ShellLanguage
+import SystemShell
 
 /// The sign that begins a pipe or a redirection.
 package enum Operator: String, Sendable { case pipe = "|", write = ">", append = ">>", read = "<" }
@@ -51,5 +52,12 @@ extension ArraySlice<Word> {
   var finalText: [UInt8] {
     guard let index = firstIndex(where: { $0.followingText != nil }) else { return typedText }
     return self[...index].typedText + (self[index].followingText?.words ?? [])
+  }
+}
+
+extension Word {
+  /// True if the system shell would find an operator, a bracket or a backtick in the word.
+  var hasUnquotedOperator: Bool {
+    origin == .hereDocument || BashText([self]).unquoted.contains(where: "|&;<>()`".utf8.contains)
   }
 }

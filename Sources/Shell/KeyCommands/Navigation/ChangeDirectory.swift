@@ -24,7 +24,6 @@ extension Command {
     let directory = DirectoryPath.prefix(of: invocation.directory(at: 0))
     if directory.isEmpty, session.isTypedAtPrompt { return session.changeDirectory(to: []) }
     if try await invocation.listingClient.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
-      try invocation.refuseHomeDirectory(word)
       if (try? await invocation.etcd.pair(word.data, at: invocation.viewpoint.revision).kv) != nil {
         invocation.console.writeErrorLine("\(Quoting.name(word.bytes)) is a key, and there are no keys below it")
       } else {
@@ -44,19 +43,5 @@ extension Command {
       if directory.isEmpty, invocation.personReadsResults { return invocation.console.writeLine("(top level)") }
       invocation.console.writeLine(invocation.shownKey(directory))
     }
-  }
-}
-
-extension Invocation {
-  /// Throws for `cd $HOME/backups` or `mkdir $HOME/backups`, which would succeed without any effect on files.
-  func refuseHomeDirectory(_ word: Word) throws(ShellError) {
-    guard word.origin == .variable, let home = session.variables.value(of: "HOME")?.bytes, home.count > 1,
-      DirectoryPath.prefix(of: word.data).starts(with: DirectoryPath.prefix(of: Data(home))),
-      word.valueParts[0].count >= home.count
-    else { return }
-    throw .badArguments(
-      "\(word.shown) is a local path, but \(command.name) is etch's command for keys",
-      remedy: "for files, write their full paths, and put ! before mkdir; for keys, write the name without a variable",
-      at: word)
   }
 }

@@ -22,7 +22,6 @@ extension Command {
     if try await !invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision) {
       throw V2Error.keyAlreadyExists(directory).error(at: revision, word: name)
     }
-    try invocation.refuseHomeDirectory(name)
     let prefix = DirectoryPath.prefix(of: directory)
     invocation.session.declaredDirectories.insert(prefix)
     guard invocation.isTypedAtPrompt else { return }

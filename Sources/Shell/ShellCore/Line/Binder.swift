@@ -29,7 +29,7 @@ struct Binder {
 
   /// - Parameter call: receives the values of the variables, also if there is an error.
   mutating func bind(_ call: inout Call) throws(ShellError) -> CommandTable.Parsed {
-    let source = call.first.words.first?.isFromAlias == true ? call : nil
+    let source = call.isFromAlias ? call : nil
     var parsed: CommandTable.Parsed
     switch call {
     case .command(var simple):

@@ -13,7 +13,7 @@ extension Runbook {
   /// Those among them that would change keys, or decide where later lines do.
   private static let changingCommands: Set = ["cd", "cp", "mv", "rm", "set"]
   /// Those that a Unix shell has for changing local files.
-  private static let fileCommands: Set = ["cp", "find", "mkdir", "mv", "rm", "rmdir"]
+  private static let fileCommands: Set = ["cp", "mkdir", "mv", "rm", "rmdir"]
   /// The commands that mean the same in etch and in Bash.
   private static let sharedCommands: Set = ["echo", "exit", "sleep"]
 
@@ -61,6 +61,7 @@ extension Runbook {
     switch kind {
     case .own, .prefixed, .compound:
       if case .own = kind, let error = errorWithSystemMeaning(of: line) { throw error }
+      if case .own = kind { try refuseHomeDirectory(in: line.statement) }
       if LineKind.substitutesClient(line.statement, session.table) { try recordClientLine() }
       if let refusal = refusal(ofBashCommandIn: line) {
         if isShellScript { throw refusal }
@@ -97,6 +98,17 @@ extension Runbook {
     hasClientLines = true
     // A pipe can't be read ahead, so only this line shows that an earlier one was meant for Bash.
     if let refusal = pendingRefusal.take() { throw refusal }
+  }
+
+  /// Throws for `cd $HOME/backups` or `mkdir $HOME/backups`, which would succeed without any effect on files.
+  private func refuseHomeDirectory(in statement: Statement) throws(ShellError) {
+    guard statement.words.count == 2, ["cd", "mkdir"].contains(where: statement.words[0].isKeyword),
+      let first = statement.words[1].references.first, first.name == "HOME", first.place.lowerBound == 0,
+      session.variables.values["HOME"] == nil
+    else { return }
+    throw .badArguments(
+      "$HOME is a local path, but \(statement.words[0].text) is etch's command for keys",
+      remedy: "for files, write their full paths, and put ! before mkdir", at: statement.words[1])
   }
 
   private var isShellScript: Bool { hasClientLines || script?.looksLikeShellScript == true }

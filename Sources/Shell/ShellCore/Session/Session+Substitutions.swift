@@ -98,7 +98,10 @@ extension Session {
       if command.command.name == "get", failure.isNo, failure.status == ExitStatus.conditionFailed,
         failure.remedy == nil
       {
-        failure.remedy = "to take a missing key for an empty value, add --missing-ok"
+        let isDirectory = command.words.first?.bytes.last == DirectoryPath.separator
+        failure.remedy =
+          isDirectory
+          ? "to test a directory, write `if ls DIR`" : "to take a missing key for an empty value, add --missing-ok"
       }
       failure.isNo = false
       failure.precedesCommand = true

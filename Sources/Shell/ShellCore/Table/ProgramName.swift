@@ -27,6 +27,7 @@ extension ProgramName {
 extension Word {
   /// True for `ETCDCTL_NAME` and `ETCDCTL_NAME=VALUE`.
   package var isClientVariable: Bool {
-    bytes.dropLast().starts(with: "ETCDCTL_".utf8) && Word.isVariableName(bytes.prefix { $0 != UInt8(ascii: "=") })
+    bytes.first == UInt8(ascii: "E") && bytes.dropLast().starts(with: "ETCDCTL_".utf8)
+      && Word.isVariableName(bytes.prefix { $0 != UInt8(ascii: "=") })
   }
 }

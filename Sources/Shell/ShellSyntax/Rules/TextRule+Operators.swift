@@ -104,6 +104,14 @@ extension TextRule {
       return .badArguments(
         "the input redirection (<) must come before the output redirection (\(output.sign.text))", at: input)
     }
+    // The system shell runs `cat > FILE`, which would take a further word for a file to read.
+    let targets = output.words.prefix(2)
+    if output.kind != .pipe, targets.count == 2, !targets.contains(where: \.hasUnquotedOperator) {
+      return .badArguments(
+        "only one file can follow \(output.sign.text)",
+        remedy: "put the command's arguments before the \(output.sign.text)",
+        at: targets.last)
+    }
     // The lines of a here-document are kept only for the statement's first operator, and not in an alias.
     guard output.text.rest.isEmpty, let document = output.words.first(where: { $0.origin == .hereDocument }) else {
       return nil

@@ -9,7 +9,7 @@ extension TextRule {
       return nil
     }
     let fix =
-      Operator(rawValue: sign) == nil
+      Operator(rawValue: sign) == nil || words[index].bytes.starts(with: ">&".utf8)
       ? "etch has only >/dev/null, 2>/dev/null and >&2, as a command's last words; move it"
       : "add a space after the \(sign)"
     return .badArguments(

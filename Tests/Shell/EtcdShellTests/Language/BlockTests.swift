@@ -76,7 +76,8 @@ struct BlockTests {
       ("get /t/* || del /a", "never answers"), ("for k in /t/*; do del $k; done", "wildcard"),
       ("for k in $(get --prefix /t); do del $k; done", "--keys-only"), ("if true; then txn; fi", "further lines"),
       ("if txn put /b 1; then del /a; fi", "new line"), ("if true; then put /b x$1; fi", "special param"),
-      ("if true; then put /b a;b; fi", "unquoted ;"), ("echo -e a", "only the option -n"), ("set +e", "keep-going"),
+      ("if true; then put /b a;b; fi", "unquoted ;"), ("echo a > out.txt b", "only one file"),
+      ("echo >&2 a", "last words"), ("echo -e a", "only the option -n"), ("set +e", "keep-going"),
       ("n=0; get /a | grep -q o && n=1", "cannot reach"), ("!true && exit 0", "cannot reach"),
       ("for i in 1; do !false || continue; done", "cannot reach"), ("!echo $(get /a)", "cannot reach"),
       ("if ! get /a | grep -q x && [ 1 = 2 ]; then del /a; fi", "whole list"),
@@ -237,9 +238,10 @@ struct BlockTests {
     for source in ScriptCase.Source.allCases { #expect(try await ScriptCase(lines, from: source).changes == changes) }
   }
 
-  @Test(arguments: ["cd $HOME/backups", "d=$HOME/b; mkdir $d"])
+  @Test(arguments: ["cd $HOME/backups", "mkdir \"$HOME/b\""])
   func localDirectory(line: String) async throws {
-    try await ScriptCase("HOME=/home/joe\n\(line)\nput b 1").expectRefusal("local path")
+    try await ScriptCase("\(line)\nput b 1").expectRefusal("local path")
+    #expect(try await ScriptCase("HOME=/h\n\(line)").status == 0)
   }
 
   @Test func secretInTest() async throws {

@@ -23,8 +23,8 @@ del() { etcdctl del -- "$@"; }
 get() { [ -n "$(etcdctl get --keys-only -- "$1")" ] && etcdctl get --print-value-only -- "$1"; }
 keys() { etcdctl get --prefix --keys-only -- "$1" | sed '/^$/d'; }
 """
-TEXTS = ["a", "8080", "'a  b'", "'-n'", "'*'", "'$(put /ran 1)'", "'x; del /z'", r"$'two\nlines'", "'$V'", '"it\'s"', "é/ü.tar.gz",
-         r"'C:\temp'", "''", "/app/a", "'a\"b'", "'!'", "'='", "'{a,b}'", "'~'", "'`pwd`'", "'#c'", "then", "'&&'"]
+TEXTS = ["a", "8080", "'a  b'", "'-n'", "'*'", "'$(put /ran 1)'", "'x; del /z'", r"$'two\nlines'", "'$V'", '"it\'s"',
+         "é/ü.tar.gz", r"'C:\temp'", "''", "/app/a", "'a\"b'", "'!'", "'='", "'{a,b}'", "'~'", "'`pwd`'", "'#c'", "then", "'&&'"]
 NUMBERS = ["0", "1", "2", "7", "-3", "10"]
 KEYS = ["/app/a", "/app/b", "/z", "/new", "/none"]
 PATTERNS = ["*/", "/*", ".*", "*.", "?", "a", "*", "'*'", "/app", '"$t"', r"\*", "* "]
@@ -55,7 +55,8 @@ class Script:
             *simple, *simple,
             lambda: f"${{{self.pick([name, 'UNSET', 'EMPTY'])}{self.pick([':-', '-'])}{self.pick(['', 'd e'])}"
                     f"{self.expansion(depth + 1)}}}",
-            lambda: f"${{{name}:?}}", lambda: f"$(get {self.pick(KEYS[:3])})", lambda: f"$(echo \"<{self.expansion(depth + 1)}>\")",
+            lambda: f"${{{name}:?}}", lambda: f"$(get {self.pick(KEYS[:3])})",
+            lambda: f"$(echo \"<{self.expansion(depth + 1)}>\")",
             lambda: f"$(printf '%s\\n' {self.word(depth + 1)})", lambda: f"$(echo \"<$s\" | tr {self.pick(['a b', '-d a'])})",
             lambda: "$(get /app/a | wc -l >/dev/null)")
 
