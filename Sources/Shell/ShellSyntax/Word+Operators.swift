@@ -56,8 +56,9 @@ extension ArraySlice<Word> {
 }
 
 extension Word {
-  /// True if the system shell would find an operator, a bracket or a backtick in the word.
+  /// True if the system shell would find an operator or a bracket in the word, or a backtick that a later word closes.
   var hasUnquotedOperator: Bool {
-    origin == .hereDocument || BashText([self]).unquoted.contains(where: "|&;<>()`".utf8.contains)
+    let text = BashText([self])
+    return origin == .hereDocument || !text.isComplete || text.unquoted.contains(where: "|&;<>()".utf8.contains)
   }
 }

@@ -89,7 +89,7 @@ extension Binder {
     } catch var error {
       isVariableMissing = line.failsForAnyValues(with: error)
       if let separator = Separator(among: body.words), separator.kind == .and || separator.kind == .semicolon {
-        error.remedy = "`each` runs one command; for several, write `for NAME in $(LIST); do …; done` in a script"
+        error.remedy = "`each` runs one command; for several, write `for NAME in $(LIST); do …; done`"
       } else if table.beginsCommand(name), !table.beginsCommand(body.words[0].text) {
         throw .loopUsage(at: body.words[0])  // As in `each del $k`.
       }

@@ -102,13 +102,12 @@ extension Runbook {
 
   /// Throws for `cd $HOME/backups` or `mkdir $HOME/backups`, which would succeed without any effect on files.
   private func refuseHomeDirectory(in statement: Statement) throws(ShellError) {
-    guard statement.words.count == 2, ["cd", "mkdir"].contains(where: statement.words[0].isKeyword),
-      let first = statement.words[1].references.first, first.name == "HOME", first.place.lowerBound == 0,
-      session.variables.values["HOME"] == nil
+    guard ["cd", "mkdir"].contains(where: statement.words[0].isKeyword), session.variables.values["HOME"] == nil,
+      let path = statement.commandWords.first(where: { $0.references.contains { $0 == "HOME" && $1.lowerBound == 0 } })
     else { return }
     throw .badArguments(
       "$HOME is a local path, but \(statement.words[0].text) is etch's command for keys",
-      remedy: "for files, write their full paths, and put ! before mkdir", at: statement.words[1])
+      remedy: "for files, write their full paths, and put ! before mkdir", at: path)
   }
 
   private var isShellScript: Bool { hasClientLines || script?.looksLikeShellScript == true }

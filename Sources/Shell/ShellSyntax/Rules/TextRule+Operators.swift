@@ -140,6 +140,8 @@ extension TextRule {
       if isPiped, filters.contains(name) { continue }
       guard isPiped ? site.parser.grammar.beginsCommand(name) : site.parser.beginsCommand(name) else { continue }
       var advice = "write etch's command on its own line, or after `if PIPELINE; then`"
+      // On a line of its own, the command would run after a success instead.
+      if line.outline.outerSeparators.contains("||") { advice = "write etch's command after `if ! PIPELINE; then`" }
       if isPiped || line.outline.tokens.contains(where: { ["xargs", "while", "for"].contains($0.bareWord) }) {
         advice = Consumer.advice(for: name)
       }
