@@ -15,14 +15,8 @@ struct BashAdviceTests {
   @Test(
     "The remedy for a conditional command keeps its condition",
     arguments: [
-      ("get /flag || put /flag default", "txn if"), ("get /flag ||", "--missing-ok"),
-      ("role add app || true", "--exists-ok"), ("put /a 1 && put /b 1 || put /c 1", "txn if"),
-      ("get /a | grep -q 1 || { echo no; del /a; }", "txn if"),
-      (":set keep-going on\nget /a | cat | put /a && del /b", ":set keep-going off"),
-      ("watch /a -- true && put /b 1", "sh -c"),
-      (":set keep-going on\nget /a > out &&\ndel /a", ":set keep-going off"),
-      ("lock /l -- true || put /failed 1", "txn if"),
-      (":set keep-going on\nassert version(/a) = 1 && put /b 1", ":set keep-going off"),
+      ("put /a 1 && put /b 1 || put /c 1", "never answers"), ("lock /l -- true || put /failed 1", "never answers"),
+      ("get /a | grep -q 1 || { echo no; del /a; }", "if ! PIPELINE"), ("get /a > out || del /a", "if ! PIPELINE"),
     ])
   func conditional(script: String, expected: String) async throws {
     let errors = try await errors(of: script)

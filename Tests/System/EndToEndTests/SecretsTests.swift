@@ -98,7 +98,7 @@ import Testing
     "Errors keep the words that are no password",
     arguments: [
       ("login joe take", #"login does not take the extra argument "***""#),
-      ("login joe:x && get a", #"does not take the extra argument "&&""#),
+      ("x=$(login joe:x && get a)", #"does not take the extra argument "&&""#),
       ("user add joe —no-password", "—no-password"), ("127.0.0.1:1", "127.0.0.1:1"),
       ("user grant-role joe reader system:admin", "system:admin"), ("version /secrets/id=7", "/secrets/id=7"),
     ])

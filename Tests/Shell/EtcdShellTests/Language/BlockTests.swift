@@ -21,7 +21,7 @@ struct BlockTests {
       ("[ \"$(get /none)\" = '' ] && [ ! -z \"$(get /a)\" ] && [ $'5\\n' -eq 05 ] && [ '!' != '=' ] && echo a", "a"),
       ("v='-z'; [ \"$v\" ] && [ $v = -z ] && echo a", "a"),
       ("v=old; v=$(get /none) || echo \"[$v]\"; n=$(printf a | grep -c b) || true; echo $n", "[]|0"),
-      ("if get /a | grep -q n; then echo a; fi; if get /doc | jq -e .none >/dev/null; then echo b; fi", "a"),
+      ("if get /a | grep -q n; then echo a; fi; if get /doc | grep none >/dev/null; then echo b; fi", "a"),
       (
         "if env test -d /; then !true; fi; if ! sh -c 'exit 7' 2>/dev/null; then echo b | cat >/dev/null; else exit 1; fi",
         ""
@@ -49,7 +49,7 @@ struct BlockTests {
       ("if ! get /none; then exit; fi", ""),
       ("if true; then exit; fi\necho never", ""),
       ("get /t || echo a; get t/a/x || echo b; if time ls t; then echo no; fi; v=x; [ ${v#*y} = x ]", "a|b"),
-      ("etcdctl del /none >/dev/null", ""),
+      ("etcdctl del /none >/dev/null", ""), ("get /a > `echo /dev/null`", ""),
     ])
   func accepted(lines: String, output: String) async throws {
     for source in ScriptCase.Source.allCases {
@@ -96,7 +96,8 @@ struct BlockTests {
     "An error is no answer, and stops even --keep-going",
     arguments: [
       ("[ x -lt 1 ]", "not an integer"), ("get $(get /none)", "not found"), ("[ -n \"$(ls /none)\" ]", "not found"),
-      ("get /a --rev 99", "future revision"), ("get /a | jq .", "status"), ("get /a | jq . | cat", "status 126"),
+      ("get /a --rev 99", "future revision"), ("get /a | grep '['", "status 2"),
+      ("get /a | grep '[' | cat", "status 126"),
       ("get /a | no-such-program | cat", "status 126"), ("sh -c 'exit 126'", "status 126"), ("rm /t", "Not a file"),
       ("grep root /etc/passwd", "local path"), ("get /a > /none/f", "status"),
     ])
@@ -238,7 +239,7 @@ struct BlockTests {
     for source in ScriptCase.Source.allCases { #expect(try await ScriptCase(lines, from: source).changes == changes) }
   }
 
-  @Test(arguments: ["cd $HOME/backups", "mkdir \"$HOME/b\""])
+  @Test(arguments: ["cd $HOME/backups 2>/dev/null", "mkdir \"$HOME/b\""])
   func localDirectory(line: String) async throws {
     try await ScriptCase("\(line)\nput b 1").expectRefusal("local path")
     #expect(try await ScriptCase("HOME=/h\n\(line)").status == 0)
