@@ -44,7 +44,7 @@ package struct Streams: Sendable, Equatable {
 extension [Word] {
   /// Makes one word of `> /dev/null`, unless it is a part of the system shell's text, or an argument follows.
   package func joiningNullDevices() -> [Word] {
-    guard contains(where: { $0.bytes.starts(with: "/dev/null".utf8) }) else { return self }
+    guard contains(where: { $0.bytes.last == UInt8(ascii: ">") }) else { return self }
     var result: [Word] = []
     var rest = self[...]
     while var word = rest.popFirst() {

@@ -170,7 +170,7 @@ package struct Guards {
 
   /// Throws if a variable widens a write, as an empty `$name` does in `del --prefix /tenants/$name`.
   private func checkRange(of parsed: CommandTable.Parsed) throws(ShellError) {
-    let isPattern = parsed.words.first?.hasActiveWildcard == true && session.expandsPatterns(in: parsed.context)
+    let isPattern = session.expandsPatterns(in: parsed.context) && parsed.words.first?.hasActiveWildcard == true
     let command = parsed.command
     let namesMany = command.parameters.contains { $0.isPrefix || $0.kind == .directory }
     guard !parsed.flags.isEmpty || command.maximumWords == .max || isPattern || namesMany else { return }
