@@ -182,10 +182,14 @@ package struct PipelineCheck: Sendable {
 
   /// Call this when the line has ended.
   package func removeFiles() {
-    for file in files {
-      for suffix in ["", ".answer", ".false", ".failed", ".status"] { unlink(file + suffix) }
+    guard let directory else { return }
+    // After a failure has ended the line, each remaining stage may still create a file.
+    for _ in 0...files.count {
+      for file in files {
+        for suffix in ["", ".answer", ".false", ".failed", ".status"] { unlink(file + suffix) }
+      }
+      if rmdir(directory) == 0 { return }
     }
-    if let directory { rmdir(directory) }
   }
 
   /// The programs that decide a stage's status, without those that compute their arguments.
