@@ -121,9 +121,12 @@ package struct BlockRun<Host: BlockHost> {
       default: return end
       }
     }
-    guard case .no(let error, let step) = end, step.statement.position != .condition else { return end }
+    guard case .no(var error, let step) = end, step.statement.position != .condition else { return end }
     // `[ … ] && COMMAND` is how people write a short `if`. After any other command, a "no" is a failure.
     if ["[", "test"].contains(step.statement.words[0].text) { return .yes }
+    if step.wantsAnswer, error.remedy == nil {
+      error.remedy = "to skip only the commands after &&, write `if COMMAND; then …; fi`"
+    }
     try host.fail(with: error, in: step.statement)
     return .failed
   }

@@ -1,5 +1,4 @@
 import ShellLanguage
-import SystemShell
 
 /// The sign that begins a pipe or a redirection.
 package enum Operator: String, Sendable { case pipe = "|", write = ">", append = ">>", read = "<" }
@@ -52,13 +51,5 @@ extension ArraySlice<Word> {
   var finalText: [UInt8] {
     guard let index = firstIndex(where: { $0.followingText != nil }) else { return typedText }
     return self[...index].typedText + (self[index].followingText?.words ?? [])
-  }
-}
-
-extension Word {
-  /// True if the system shell would find an operator or a bracket in the word, or a backtick that a later word closes.
-  var hasUnquotedOperator: Bool {
-    let text = BashText([self])
-    return origin == .hereDocument || !text.isComplete || text.unquoted.contains(where: "|&;<>()".utf8.contains)
   }
 }

@@ -34,6 +34,9 @@ package struct SystemLine: Sendable {
   /// The `> FILE` of a line that was generated for it.
   package var redirectionText: String { String(text.dropFirst(Self.copier.count)) }
 
+  /// True for a line that was generated for `> FILE WORD`. Its `cat` would copy the file WORD instead of the input.
+  package var hasWordAfterFile: Bool { (commands.first?.words.count ?? 0) > Self.copier.split(separator: " ").count }
+
   /// An argument that the system shell takes as it is.
   package static func quoting(_ text: String) -> String {
     let isPlain = !text.isEmpty && text.utf8.allSatisfy { Word.isNameCharacter($0) || "/-.:,+%@".utf8.contains($0) }

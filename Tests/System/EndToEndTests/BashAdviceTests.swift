@@ -16,7 +16,8 @@ struct BashAdviceTests {
     "The remedy for a conditional command keeps its condition",
     arguments: [
       ("put /a 1 && put /b 1 || put /c 1", "never answers"), ("lock /l -- true || put /failed 1", "never answers"),
-      ("get /a | grep -q 1 || { echo no; del /a; }", "if ! PIPELINE"), ("get /a > out || del /a", "if ! PIPELINE"),
+      ("get /a | grep -q 1 || { echo no; del /a; }", "else ON_FAILURE"),
+      ("get /a > out && del /a || exit 1", "else ON_FAILURE"),
     ])
   func conditional(script: String, expected: String) async throws {
     let errors = try await errors(of: script)

@@ -2,6 +2,7 @@ import EtcdAPI
 import ShellFlags
 import ShellLanguage
 import ShellOutput
+import ShellSyntax
 import Vocabulary
 
 extension CommandTable {
@@ -25,6 +26,12 @@ extension CommandTable {
     }
     func unknown(remedy: String) -> ShellError {
       ShellError("unknown command \"\(word.shown)\"", remedy: remedy, at: word)
+    }
+    if let error = word.errorOfArithmeticCommand { return error }
+    if ([word] + arguments.prefix(1)).contains(where: { $0.text.hasSuffix("()") || $0.text.hasSuffix("(){") }),
+      let remedy = CommandSpelling.advice(for: [Word("function")])
+    {
+      return unknown(remedy: remedy)
     }
     if word.assignment != nil {
       return unknown(remedy: "an assignment works at the prompt and in scripts, and has no quotes around its name")

@@ -183,12 +183,18 @@ struct BlockBuilder {
       case .header, nil: ("the end of the block", nil)
       }
     guard let expected else { return .badArguments("\(found) belongs to no block", at: word) }
-    let isOperator = word.map { $0.sign != nil || $0.attachedOperator != nil } ?? false
+    if let word, word.sign != nil || word.attachedOperator != nil {
+      // With a > inside, each command would replace the output of the one before.
+      return .badArguments(
+        "a block takes no pipe or redirection",
+        remedy: word.bytes.first == UInt8(ascii: "<")
+          ? "for the lines of a file, write `!cat FILE | each NAME COMMAND`"
+          : "append to a file with >> after each command inside; to begin with an empty file, write `!true > FILE` first",
+        at: word)
+    }
     return .badArguments(
       "expected \(expected), but found \(found)",
-      remedy: isOperator
-        ? "a block takes no pipe or redirection; give it to the commands inside, or write `!cat FILE | each NAME COMMAND`"
-        : "a keyword such as `then` needs a new line, or a semicolon and a space, before it", at: word)
+      remedy: "a keyword such as `then` needs a new line, or a semicolon and a space, before it", at: word)
   }
 }
 

@@ -14,6 +14,11 @@ extension TextRule {
     if specialVariables.contains(name) {
       return .badArguments("\(name) has a meaning in Bash that etch lacks", remedy: "choose another name", at: value)
     }
+    if (command.words[0].quotedSource ?? command.words[0].bytes).starts(with: "\(name)=(".utf8) {
+      return .badArguments(
+        "etch has no arrays",
+        remedy: "write \(name)='a b c', and loop with `for NAME in $LIST`; \(ShellError.adviceToQuote)", at: value)
+    }
     if let extra = command.words.dropFirst().first ?? command.redirections.firstOperator {
       return .badArguments(
         "an assignment must be a whole statement",
@@ -70,6 +75,7 @@ extension TextRule {
     let word = words[index]
     let syntax = site.command.command?.syntax
     let isAssigned = syntax == .variable || (syntax == .program && words[...index].allSatisfy(\.isAssignment))
+    if index == 0, let error = word.errorOfArithmeticCommand { return error }
     guard site.command.command != nil || index > 0 else { return nil }  // An unknown name has a better error.
     let isStrict = isAssigned || site.isStrict || !word.expansions.isEmpty
     guard isStrict || site.position == .block, word.origin != .hereDocument, !word.isUnquotedJSON else { return nil }
@@ -86,7 +92,7 @@ extension TextRule {
       found = String(Unicode.Scalar(wildcard))
     }
     guard let found else { return nil }
-    let shell = site.isSubstituted ? "put ! before the program" : "use `sh -c '…'`"
+    let shell = site.isSubstituted ? "put ! before the program" : "use `bash -c '…'`"
     let otherWay = syntax == .program ? "; to leave it to the system shell, \(shell)" : ""
     return .badArguments(
       "an unquoted \(found) is not supported here", remedy: "if it is meant as text, quote it\(otherWay)", at: word)
@@ -104,6 +110,13 @@ extension Word {
   /// True for a typed word that Bash's `echo` takes for options.
   package var isEchoOption: Bool {
     looksLikeFlag && valueParts.isEmpty && bytes.dropFirst().allSatisfy("neE".utf8.contains)
+  }
+
+  /// The error if the word begins Bash's `(( … ))`, which `sh` would take for a command with a redirection.
+  package var errorOfArithmeticCommand: ShellError? {
+    guard bytes.starts(with: "((".utf8) else { return nil }
+    return .badArguments(
+      "etch has no (( … ))", remedy: "compare as in `[ $n -gt 10 ]`, and compute as in `n=$((n + 1))`", at: self)
   }
 
   /// The error for backticks, a special parameter, an unknown modifier or `~`, wherever they are outside single quotes.

@@ -104,13 +104,10 @@ extension TextRule {
       return .badArguments(
         "the input redirection (<) must come before the output redirection (\(output.sign.text))", at: input)
     }
-    // The system shell runs `cat > FILE`, which would take a further word for a file to read.
-    let targets = output.words.prefix(2)
-    if output.kind != .pipe, targets.count == 2, !targets.contains(where: \.hasUnquotedOperator) {
+    if output.kind != .pipe, output.words.count > 1, output.line.hasWordAfterFile {
       return .badArguments(
         "only one file can follow \(output.sign.text)",
-        remedy: "put the command's arguments before the \(output.sign.text)",
-        at: targets.last)
+        remedy: "put the command's arguments before the \(output.sign.text)", at: output.sign)
     }
     // The lines of a here-document are kept only for the statement's first operator, and not in an alias.
     guard output.text.rest.isEmpty, let document = output.words.first(where: { $0.origin == .hereDocument }) else {
@@ -140,8 +137,10 @@ extension TextRule {
       if isPiped, filters.contains(name) { continue }
       guard isPiped ? site.parser.grammar.beginsCommand(name) : site.parser.beginsCommand(name) else { continue }
       var advice = "write etch's command on its own line, or after `if PIPELINE; then`"
-      // On a line of its own, the command would run after a success instead.
-      if line.outline.outerSeparators.contains("||") { advice = "write etch's command after `if ! PIPELINE; then`" }
+      // On a line of its own, a command that was meant for a failure would run after a success.
+      if line.outline.outerSeparators.contains("||") {
+        advice = "write `if PIPELINE; then ON_SUCCESS; else ON_FAILURE; fi`"
+      }
       if isPiped || line.outline.tokens.contains(where: { ["xargs", "while", "for"].contains($0.bareWord) }) {
         advice = Consumer.advice(for: name)
       }

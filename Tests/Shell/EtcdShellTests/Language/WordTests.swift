@@ -50,7 +50,7 @@ struct WordTests {
       ("a=x$1", "special param"), ("a=$(echo a$$)", "special param"), ("a=${1:-x}", "special param"),
       ("a=~/x", "~ is not"), ("a=b:~/x", "~ is not"), ("a=$(cat ~/x)", "~ is not"), ("a=${u:-~}", "~ is not"),
       ("a=x`date`", "backticks"), ("put /b `date`", "backticks"),
-      ("a=x;y", "unquoted ;"), ("a=http://h/?a&b", "unquoted &"), ("a=(1)", "unquoted ("),
+      ("a=x;y", "unquoted ;"), ("a=http://h/?a&b", "unquoted &"), ("a=(1)", "no arrays"),
       ("put /b $(get /a)>f", "unquoted >"), ("a=$(date|wc)", "unquoted |"), ("a=$(cat *.txt)", "unquoted *"),
       ("a=$(printf {a,b})", "unquoted {"), ("a=x y", "whole statement"), ("a=1 get /a", "whole statement"),
       ("a={\"b\":1}", "lose its quotes"), ("a=C:\\temp", "lose its quotes"), ("a=\"${u:-'b'}\"", "lose quotes"),
