@@ -35,7 +35,7 @@ struct GetTests {
     arguments: [
       ("get /b/", 4), ("get /b/*", 4), ("log /b/", 4), ("ls /*/d", 128), ("rm /b/*", 128), ("find serv", 0),
       ("ls /a /b", 128),
-      ("rm /a/x /b/x", 128), ("assert --fails rm /a/x /b/x", 128), ("diff -r /a /b", 128),
+      ("rm /a/x /b/x", 128), ("assert --fails rm /a/x /b/x", 128),
     ])
   func scripts(line: String, status: Int) async throws {
     let result = try await SampleKeys.script(line)

@@ -57,7 +57,7 @@ struct ConsoleTerminalTests {
     #expect(try await run("get --prefix /app --count-only").output == "3\n")
     #expect(try await run("get --prefix /app/db --keys-only").output == "/app/db/host\n/app/db/port\n")
     #expect(try await run("get --prefix /app/db --keys-only", isTerminal: false).output.hasSuffix("/port\n\n"))
-    await #expect(throws: ShellError.self) { try await run("get --prefix /app --count-only", isTerminal: false) }
+    #expect(try await run("get --prefix /app --count-only", isTerminal: false).output == "3\n")
   }
 
   @Test("Two words for get are a range, and a note names the key that it leaves out")

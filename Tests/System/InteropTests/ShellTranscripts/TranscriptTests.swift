@@ -25,6 +25,7 @@ import Testing
     "version", "snapshot restore", "backup", "check perf", "check datascale", "bench put", "bench get", "bench txn",
     "bench watch", "hashkv", "migrate", "check v2store", "completion", "options", "downgrade validate",
     "downgrade enable", "downgrade cancel", "assert", "member replace", "member restart", "monitor",
+    "test", "[", "true", "false",
     "each",  // It never begins a line, but session.etch has it after a pipe.
   ]
 
