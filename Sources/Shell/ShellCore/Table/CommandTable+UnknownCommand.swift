@@ -28,7 +28,7 @@ extension CommandTable {
       ShellError("unknown command \"\(word.shown)\"", remedy: remedy, at: word)
     }
     if let error = word.errorOfArithmeticCommand { return error }
-    if ([word] + arguments.prefix(1)).contains(where: { $0.text.hasSuffix("()") || $0.text.hasSuffix("(){") }),
+    if word.text.hasSuffix("()") || word.text.hasSuffix("(){") || arguments.first?.isKeyword("()") == true,
       let remedy = CommandSpelling.advice(for: [Word("function")])
     {
       return unknown(remedy: remedy)

@@ -184,12 +184,12 @@ struct BlockBuilder {
       }
     guard let expected else { return .badArguments("\(found) belongs to no block", at: word) }
     if let word, word.sign != nil || word.attachedOperator != nil {
-      // With a > inside, each command would replace the output of the one before.
+      // Inside, a > would keep only the last output, and `get KEY >> FILE` would end no line.
       return .badArguments(
         "a block takes no pipe or redirection",
         remedy: word.bytes.first == UInt8(ascii: "<")
           ? "for the lines of a file, write `!cat FILE | each NAME COMMAND`"
-          : "append to a file with >> after each command inside; to begin with an empty file, write `!true > FILE` first",
+          : #"collect the lines in a file: `!true > FILE` before the block, and `echo "$(COMMAND)" >> FILE` inside it"#,
         at: word)
     }
     return .badArguments(

@@ -17,7 +17,7 @@ extension TextRule {
     if (command.words[0].quotedSource ?? command.words[0].bytes).starts(with: "\(name)=(".utf8) {
       return .badArguments(
         "etch has no arrays",
-        remedy: "write \(name)='a b c', and loop with `for NAME in $LIST`; \(ShellError.adviceToQuote)", at: value)
+        remedy: "write LIST='a b c', and loop with `for NAME in $LIST`; \(ShellError.adviceToQuote)", at: value)
     }
     if let extra = command.words.dropFirst().first ?? command.redirections.firstOperator {
       return .badArguments(

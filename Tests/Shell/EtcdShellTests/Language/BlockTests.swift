@@ -65,7 +65,7 @@ struct BlockTests {
       ("if true; then\nput /b 1", "no `fi`"), ("for i in 1; do\nput /b 1\nfi", "expected `done`"),
       ("put /b 1 &&", "no command follows"), ("if true then put /b 1; fi", "expected `then`"),
       ("for i in 1; do put /b 1; done | cat", "no pipe"), ("{ put /b 1; } &", "background"),
-      ("for i in 1; do echo a; done > out.txt", ">> after each"), ("while true; do del /a; done < in.txt", "!cat FILE"),
+      ("for i in 1; do echo a; done > out.txt", ">> FILE"), ("while true; do del /a; done < in.txt", "!cat FILE"),
       ("break", "outside a loop"), ("if (( 1 > 2 )); then del /a; fi", "-gt 10"),
       ("(( n += 1 ))", "no (("), ("f() {", "no functions"), ("f () {", "no functions"),
       ("del /a || true", "never answers"), ("if get --prefix /; then del /a; fi", "never answers"),
