@@ -137,8 +137,16 @@ def against_previous(stage, options, _, counts):
         old, new = [stage.run([etch, *flags, *VARIABLE_FLAGS, "-f", stage.script]) for etch in (options.previous, options.etch)]
         if visible(new) == visible(old):
             counts["same"] += 1
+        elif is_refusal(old, stage) and is_refusal(new, stage):
+            counts["refused with another status"] += 1
+        elif is_refusal(old, stage) and new[:2] == stage.run_bash()[:2]:
+            counts["now runs as in Bash"] += 1
         else:
             yield f"differs with {flags}\nold: {old}\nnew: {new}"
+
+
+def is_refusal(result, stage):
+    return result.status != 0 and result.state == stage.initial and not result.output
 
 
 def visible(result):
