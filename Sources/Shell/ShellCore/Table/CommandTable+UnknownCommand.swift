@@ -28,7 +28,7 @@ extension CommandTable {
       ShellError("unknown command \"\(word.shown)\"", remedy: remedy, at: word)
     }
     if let error = word.errorOfArithmeticCommand { return error }
-    if word.text.hasSuffix("()") || word.text.hasSuffix("(){") || arguments.first?.isKeyword("()") == true,
+    if ["()", "(){"].contains(where: { word.text.hasSuffix($0) || arguments.first?.isKeyword($0) == true }),
       let remedy = CommandSpelling.advice(for: [Word("function")])
     {
       return unknown(remedy: remedy)

@@ -67,7 +67,7 @@ struct BlockTests {
       ("for i in 1; do put /b 1; done | cat", "no pipe"), ("{ put /b 1; } &", "background"),
       ("for i in 1; do echo a; done > out.txt", ">> FILE"), ("while true; do del /a; done < in.txt", "!cat FILE"),
       ("break", "outside a loop"), ("if (( 1 > 2 )); then del /a; fi", "-gt 10"),
-      ("(( n += 1 ))", "no (("), ("f() {", "no functions"), ("f () {", "no functions"),
+      ("(( n += 1 ))", "no (("), ("f() {", "no functions"), ("f (){", "no functions"),
       ("del /a || true", "never answers"), ("if get --prefix /; then del /a; fi", "never answers"),
       ("if assert --fails get /none; then del /a; fi", "never answers"),
       ("if etcdctl get /none; then del /a; fi", "never answers"), ("{ get /a; } || del /a", "single command"),
