@@ -57,10 +57,10 @@ struct RevertTests {
     try await shell.run("put a 1\nput a 1 --lease=\(lease)\nput b 1 --lease=\(lease)\nput b 2\nrevert b@4")
     #expect(try await shell.run("diff a@2 a@3").output == "--- a@2\n+++ a@3 lease \(lease)\n")
     let detaching = await #expect(throws: ShellError.self) { try await shell.run("revert a@2") }
-    #expect(detaching?.message == "a would never expire")
+    #expect(detaching?.message == "these keys would lose their leases: a")
     try await shell.run("revert a@2 --yes\nlease revoke \(lease)")
     let reviving = await #expect(throws: ShellError.self) { try await shell.run("revert b@4") }
-    #expect(reviving?.message == "b would never expire")
+    #expect(reviving?.message == "these keys would never expire: b")
     #expect(try await shell.contents() == ["a": "1"])
     #expect(
       try await shell.run("revert b@4 --yes").errors

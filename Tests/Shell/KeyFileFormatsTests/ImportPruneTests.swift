@@ -39,12 +39,14 @@ struct ImportPruneTests {
     #expect(try await after("import %f.yaml /app/a --into /app --prune").keys == Aftermath.untouched)
   }
 
-  @Test("Keys with a lease stay as they are, and are drift only if the source gives them another value")
+  @Test("Keys with a lease stay as they are, and are drift if the source has them with another lease or none")
   func leases() async throws {
     let (puts, flags) = ("put /app/x 1 --ttl 1h\nput /app/y 1 --ttl 1h\n", "%f.yaml --into /app --prune")
-    let pruned = try await after(puts + "import \(flags)\ndiff --exit-code --with \(flags)", ["f.yaml": "a: 2\ny: 1\n"])
+    let pruned = try await after(
+      puts + "import \(flags) --skip-leased\ndiff --exit-code --with \(flags) --skip-leased", ["f.yaml": "a: 2\ny: 1\n"]
+    )
     #expect(pruned.keys == "/app=0 /app/a=2 /app/x=1 /app/y=1 /apple=1" && !pruned.errors.contains("Error"))
-    #expect(pruned.errors.hasPrefix("kept these keys because they have a lease: /app/x /app/y\n"))
+    #expect(pruned.errors.hasPrefix("skipped 2 keys with a lease: /app/x /app/y\n"))
     let refused = try await after(
       puts + "import \(flags)", ["f.yaml": "a: 2\ny: 2\n"])
     #expect(refused.keys.contains("/app/b=1 /app/x=1 /app/y=1"))
@@ -56,10 +58,10 @@ struct ImportPruneTests {
     #expect(
       unasked.keys.contains("/app/y=1") && unasked.errors.contains("these keys would lose their leases: /app/y\n"))
     let same = try await after(puts + "import %f.yaml --into /app\nassert lease(/app/y) != 0", ["f.yaml": "y: 1\n"])
-    #expect(same.errors == "kept these keys because they have a lease: /app/y\n")
+    #expect(same.errors.contains("would lose their leases: /app/y\n"))
     let restart = puts + "export /app/y %y.ndjson\nput /app/y VALUE --ttl 2h\nimport %y.ndjson"
     let restarted = try await after(restart.replacing("VALUE", with: "1"))
-    #expect(restarted.errors.hasSuffix("kept these keys because they have a lease: /app/y\n"), "\(restarted)")
+    #expect(restarted.errors.contains("would lose their leases: /app/y\n"), "\(restarted)")
     let changed = try await after(restart.replacing("VALUE", with: "2"))
     #expect(changed.keys.contains("/app/y=2") && changed.errors.contains("would lose their leases: /app/y\n"))
     #expect(

@@ -67,6 +67,8 @@ package struct ChangeSet: Sendable {
     package private(set) var leftOut = Sample()
     package private(set) var leftWithLease = Sample()
     package private(set) var leftWithEndedLease = Sample()
+    /// Every key that is left out, for any of these reasons.
+    package private(set) var skippedKeys: [Data] = []
     /// The overwritten keys that had a lease, and now have none.
     package private(set) var detached = Sample()
 
@@ -93,9 +95,15 @@ package struct ChangeSet: Sendable {
       }
       switch step.remark {
       case .withoutLease(let key): withoutLease.add(key)
-      case .leftOut(let key): leftOut.add(key)
-      case .hasLease(let key): leftWithLease.add(key)
-      case .leaseHasEnded(let key): leftWithEndedLease.add(key)
+      case .leftOut(let key):
+        leftOut.add(key)
+        skippedKeys.append(key)
+      case .hasLease(let key):
+        leftWithLease.add(key)
+        skippedKeys.append(key)
+      case .leaseHasEnded(let key):
+        leftWithEndedLease.add(key)
+        skippedKeys.append(key)
       case nil: break
       }
     }

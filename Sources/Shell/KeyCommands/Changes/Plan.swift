@@ -37,6 +37,7 @@ struct Plan: Sendable {
         "created": areOverwritesKnown ? .count(summary[.create].count) : .nothing,
         "overwritten": areOverwritesKnown ? .count(summary[.overwrite].count) : .nothing,
         "deleted": .count(summary[.delete].count), "revision": revision.map { .count($0) } ?? .nothing,
+        "skipped": summary.skippedKeys.isEmpty ? .nothing : .keys(summary.skippedKeys),
       ]
     }
   }
@@ -111,18 +112,23 @@ struct Plan: Sendable {
 
   /// Names the keys that have lost their lease or were skipped.
   func showRemarks(of summary: ChangeSet.Summary) {
-    func show(_ keys: ChangeSet.Sample, after remark: String) {
-      let names = keys.first.map { invocation.quoted($0) } + keys.overflowNote
-      if keys.count > 0 { invocation.inform("\(remark): \(names.joined(separator: " "))") }
-    }
     let verb = isDryRun || invocation.session.stagedOverlay != nil ? "would be" : "were"
-    show(
+    name(
       summary.withoutLease,
       after: "these keys \(verb) written without a lease, because their lease expired or was revoked")
-    show(summary.leftOut, after: "skipped")
-    show(summary.leftWithLease, after: "skipped \(keyCount(summary.leftWithLease.count)) with a lease")
-    show(
+    showSkippedKeys(of: summary)
+  }
+
+  func showSkippedKeys(of summary: ChangeSet.Summary) {
+    name(summary.leftOut, after: "skipped")
+    name(summary.leftWithLease, after: "skipped \(keyCount(summary.leftWithLease.count)) with a lease")
+    name(
       summary.leftWithEndedLease, after: "skipped \(keyCount(summary.leftWithEndedLease.count)) whose lease has ended")
+  }
+
+  private func name(_ keys: ChangeSet.Sample, after remark: String) {
+    let names = keys.first.map { invocation.quoted($0) } + keys.overflowNote
+    if keys.count > 0 { invocation.inform("\(remark): \(names.joined(separator: " "))") }
   }
 
   // MARK: The question
@@ -160,11 +166,6 @@ struct Plan: Sendable {
     }
     if let added = try await invocation.etcd.range(request).kvs.first { throw ShellError.changedMeanwhile(added.key) }
   }
-}
-
-extension Invocation {
-  /// True if a key that had a lease may be written without one: with `--yes`, or if a person is asked first.
-  var mayMakeKeysPermanent: Bool { flags[Confirmation.yes] || asksForConfirmation }
 }
 
 extension ShellError {

@@ -31,16 +31,24 @@ extension Comparer {
       let sourceName = invocation.shownKey(change.key) + Array(" in \(source.shown)".utf8)
       differences.show(shown, named: isImport ? (storedName, sourceName) : (sourceName, storedName))
     }
+    var summary = ChangeSet.Summary()
     if isImport {
-      try await importer.changes(isGuarded: true, at: revision).walk { step in
+      summary = try await importer.changes(isGuarded: true, at: revision).walk { step in
         for change in step.changes { show(change, storedAt: change.old?.modRevision) }
       }
-    } else if try await !importer.compare(at: revision, show) {
+    } else {
+      let skipsLeased = LeasedKeys(for: invocation) == .skip
+      let hasKeys = try await importer.compare(at: revision) { change, revision in
+        guard skipsLeased, change.leavesLease else { return show(change, storedAt: revision) }
+        summary.add(ChangeSet.Step(remark: .hasLease(change.key)))
+      }
       // Fail if neither side has the key, so that a mistyped name isn't reported as having no differences.
-      let key = invocation.words[0].data
-      throw ShellError(
-        "no key matches \(invocation.quoted(key)), either in the cluster or in the --with source")
+      guard hasKeys else {
+        let key = invocation.words[0].data
+        throw ShellError("no key matches \(invocation.quoted(key)), either in the cluster or in the --with source")
+      }
     }
+    Plan(invocation: invocation).showSkippedKeys(of: summary)
     return isDifferent
   }
 }

@@ -174,8 +174,8 @@ private struct DiffOptions: CommandOptions {
       throw ShellError.badArguments(
         "diff needs a key, or --with", remedy: "use the form `diff KEY` or `diff --with SOURCE`")
     }
-    for flag in Flag.list(KeyFileFlags.strip, KeyFileFlags.prunes, DeletionLimit.flag) + KeyFileFlags.mapFlags
-    where arguments.isGiven(flag) {
+    let importFlags = Flag.list(KeyFileFlags.strip, KeyFileFlags.prunes, DeletionLimit.flag, LeasedKeys.skipFlag)
+    for flag in importFlags + KeyFileFlags.mapFlags where arguments.isGiven(flag) {
       throw ShellError.badArguments("--\(flag.name) needs --with", at: arguments.word(of: flag))
     }
   }
@@ -205,7 +205,13 @@ struct Comparer {
     let isLocalFile = PeekedFile.exists(path) && !PeekedFile.exists(path + "/.")  // Only a directory contains ".".
     if invocation.session.mode != .oneShot || invocation.selectsMany {
       if isLocalFile {
-        throw .badArguments(text, remedy: "to compare with the local file, use `--with \(Quoting.name(typed))`")
+        let file = Quoting.name(typed)
+        throw .badArguments(
+          text,
+          remedy: """
+            to compare a value with the local file, use `get KEY | diff - \(file)`; for a file of keys, use \
+            `diff --with \(file) --into DIR`
+            """)
       }
       if TypedRevision(Array(typed), withTimes: true) != nil, TypedRevision(Array(typed)) == nil {
         throw .badArguments(text, remedy: "only the prompt knows the times of revisions; use a revision number")

@@ -15,7 +15,7 @@ extension Command {
     "revert", group: .revisions, summary: "Restores keys to their values at an earlier revision",
     parameters: [Parameter("key", .pastKey, .changes), .start],
     flags: [
-      prefix, DryRun.described("show the changes without writing them"), Confirmation.yes,
+      prefix, DryRun.described("show the changes without writing them"), Confirmation.yes, LeasedKeys.skipFlag,
       Flag.revision("rev", "the revision to restore; -3 means three revisions ago"),
     ],
     details: """
@@ -29,8 +29,12 @@ extension Command {
       changes, and concurrent changes by other clients are never overwritten. A key is reattached to its old lease if
       that lease still exists.
 
-      With --prefix or a pattern, revert skips the keys that now have a lease, such as locks, and those whose old lease
-      has ended. You can revert such a key by itself. If it would then never expire, etch asks first, or needs --yes.
+      If a key would lose its present lease, or its old lease has ended, etch asks first. A script is refused before it
+      writes; add --skip-leased to leave such keys alone, or --yes to restore them anyway.
+
+      With --prefix or a pattern, revert skips and names the keys that may be locks, even with --yes. It never deletes a
+      key that has a lease, and never brings back a deleted or leased key whose old lease has ended. You can revert such
+      a key by itself.
       """,
     examples: [
       "put /app/port 8080", "put /app/port 8081", "revert /app/port", "revert --prefix /app/ --rev 3 --dry-run",
@@ -49,23 +53,26 @@ extension Command {
     let plan = Plan(invocation: invocation, needsConfirmation: isPrefix) {
       Differences(invocation).show($0, between: (now, revision))
     }
-    let changes = ChangeSet { take in  // Passes each step, a conditional write of one key, to `take`.
+    var changes = ChangeSet { take in  // Passes each step, a conditional write of one key, to `take`.
       var comparison = KeyChanges(
         try invocation.keyRange(), invocation.filter, on: invocation.etcd, from: now, to: revision)
-      var leases = LeaseCache(etcd: invocation.etcd)
+      var planner = RevertPlanner(for: invocation)
       while let batch = try await comparison.next() {
-        try await leases.prefetch(batch.compactMap(\.new?.lease))
+        try await planner.leases.prefetch(batch.compactMap(\.new?.lease))
         for change in batch {
-          guard let step = try await invocation.step(reverting: change, &leases) else { continue }
+          guard let step = try await planner.step(for: change) else { continue }
           try await invocation.warnOfDeletionMarks(in: step, from: invocation.etcd)
           try await take(step)
         }
       }
+      try planner.reportLeaseChanges()
       let hasNoKeysAtEitherRevision = comparison.isEmpty
       guard hasNoKeysAtEitherRevision else { return }
       guard isPrefix else { throw await invocation.missingKey(key, at: now) }
       Differences(invocation).informOfEmptyPrefix(key)
     }
+    // A refusal comes after the last key, and must precede the first write.
+    if !plan.isPreviewed, LeasedKeys(for: invocation) == .refuse { changes = try await plan.survey(changes).changes }
     let action = "reverted to revision \(revision)"
     let outcome: Plan.Outcome?
     do {
@@ -88,25 +95,6 @@ extension Command {
 }
 
 extension Invocation {
-  /// The step that makes or skips a change; nil if the key already has the value that it would get.
-  fileprivate func step(reverting change: KeyChange, _ leases: inout LeaseCache) async throws -> ChangeSet.Step? {
-    var change = change
-    let hasLease = (change.old?.lease ?? 0) != 0
-    let hasOldLeaseEnded = try await !leases.contains(change.new?.lease ?? 0)
-    if hasOldLeaseEnded { change.new?.lease = 0 }
-    if change.isNone { return nil }
-    if selectsMany, hasLease { return ChangeSet.Step(remark: .hasLease(change.key)) }
-    if selectsMany, hasOldLeaseEnded { return ChangeSet.Step(remark: .leaseHasEnded(change.key)) }
-    let becomesPermanent = hasOldLeaseEnded || (hasLease && change.new?.lease == 0)
-    if becomesPermanent, !mayMakeKeysPermanent {
-      throw ShellError(
-        "\(quoted(change.key)) would never expire",
-        cause: hasOldLeaseEnded ? "its old lease has ended" : "it has a lease now, but had none at that revision",
-        remedy: "add --yes to restore the key without a lease", run: correctedLines(adding: [Confirmation.yes.flag]))
-    }
-    return .guarded(change, remark: hasOldLeaseEnded ? .withoutLease(change.key) : nil)
-  }
-
   /// The error for a missing revision. It suggests `log`, because the last revision may concern unrelated keys.
   fileprivate func missingRevision() -> ShellError {
     let log: SuggestedCommand = selectsMany ? "log --prefix" : "log"
@@ -143,6 +131,8 @@ extension Plan {
     }
     if survey.summary.withoutLease.count + survey.summary.detached.count > 0 {
       risks.append("the key will have no lease, and will never expire")
+    } else if change.leavesLease, change.kind != .delete {
+      risks.append("the key will be taken from its present lease")
     }
     if !risks.isEmpty {
       let text = (risks + ["\(survey.summary.text)?"]).joined(separator: "; ")

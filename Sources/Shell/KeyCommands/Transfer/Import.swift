@@ -15,6 +15,9 @@ extension Command {
       in the file. If the file has no TTL, add --allow-incomplete to skip the lease's keys, or --yes to make them
       permanent. --exclude applies to the keys under their new names.
 
+      If a stored key has a lease that the source lacks, the import is refused, because a running program may own the
+      key. Add --skip-leased to leave such keys alone, or --yes to take them from their leases.
+
       Existing keys that are missing from the source are kept. Add --prune to delete them; --prune never changes or
       deletes a key that has a lease. An import that would delete more keys than --max-delete allows changes nothing.
 
@@ -67,7 +70,7 @@ extension Command {
     let summary = outcome.summary
     // A written key of the source is a step, and an unchanged or skipped key is an empty step.
     // Deletions are steps too.
-    let unchangedCount = summary.emptyStepCount - summary.leftWithEndedLease.count - summary.leftWithLease.count
+    let unchangedCount = summary.emptyStepCount - summary.skippedKeys.count
     let sourceKeyCount = summary.stepCount + unchangedCount - summary[.delete].count
     if !plan.isPreviewed, !invocation.session.holdsWritesBack, summary[.delete].count > 0 {
       invocation.console.writeErrorLine("deleted: \(summary[.delete].listed)")
@@ -86,7 +89,7 @@ extension Command {
       invocation.report(sentence, counts + outcome.fields + ["dry run": .flag(plan.isDryRun)])
     }
     if plan.isDryRun { invocation.console.writeErrorLine("this would \(summary.text)") }
-    if summary.leftWithLease.count > 0 {
+    if summary.leftWithLease.count > 0, !importer.prunes, LeasedKeys(for: invocation) == .refuse {
       throw PutPlanner.detachmentError(summary.leftWithLease).rewording { "\($0); only the other keys were imported" }
     }
   }

@@ -110,15 +110,10 @@ struct Importer {
           if group.isLast { break }
         }
         try checkComplete(keys)
-        report(keptWithLease: puts.keptKeys)
         if puts.detachedKeys.count > 0 { try invocation.warn(puts.detachedKeys.detachmentNote) }
       }
     }
     return invocation.checkingExclusions(of: changes, expectsNewNames: true)
-  }
-
-  private func report(keptWithLease keys: ChangeSet.Sample) {
-    if keys.count > 0 { invocation.console.writeErrorLine("kept these keys because they have a lease: \(keys.listed)") }
   }
 
   /// Wraps the changes with a memory limit, for a caller that keeps them all.
@@ -176,18 +171,15 @@ struct Importer {
   ) async throws {
     var changes = [KeyChange]()
     var deletions = [KeyChange]()
-    var leased = ChangeSet.Sample()
+    var leased = [Data]()
+    let skipsLeased = LeasedKeys(for: invocation) == .skip
     var leaseConflicts = ChangeSet.Sample()
     let skipped = keys.skipped  // Keys under these names, such as hidden files, are not deleted.
     var meter = InputMeter(sourceName)
     let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, _ in
       try meter.add(change)
       if let stored = change.old, stored.lease != 0 {
-        // Leased keys are kept. Record a conflict only if the source has a different value for the key, without a
-        // lease.
-        guard let new = change.new, new.lease == 0, !layout.isSame(new.value, stored.value) else {
-          return leased.add(change.key)
-        }
+        if change.kind == .delete || skipsLeased { return leased.append(change.key) }
         leaseConflicts.add(change.key)
       }
       if change.kind != .delete {
@@ -218,7 +210,7 @@ struct Importer {
       refusal = ShellError(
         "\(sourceName) would change keys that are attached to a lease: \(leaseConflicts.listed)",
         cause: "keys with a lease usually belong to running programs, so --prune never changes them",
-        remedy: "remove these keys from the source, or overwrite them with --yes and without --prune",
+        remedy: "add --skip-leased to leave these keys alone, or overwrite them with --yes and without --prune",
         status: ExitStatus.invalidInput)
     } else {
       do throws(ShellError) {
@@ -230,7 +222,6 @@ struct Importer {
     }
     // `import` fails now. Its dry run and `diff` first show the differences, and report the refusal at the end.
     if let refusal, !invocation.isDiff, !invocation[DryRun.flag] { throw refusal }
-    report(keptWithLease: leased)
 
     // Put the largest value first. The first write is sent alone, so nothing is written if the server refuses its size.
     let sizes = changes.map { $0.new!.value.count }
@@ -240,6 +231,7 @@ struct Importer {
     var puts = PutPlanner(for: invocation, layout, isGuarded: true, hasDistinctKeys: true)
     try await puts.checkLeases(of: changes.compactMap { $0.new?.lease == 0 ? nil : $0.new }, leaseTTLs: keys.leaseTTLs)
     for _ in 0..<sameCount { try await take(ChangeSet.Step()) }  // An empty step counts as an unchanged key.
+    for key in leased { try await take(ChangeSet.Step(remark: .hasLease(key))) }
     for change in changes {
       try await take(try await puts.step(to: change.new!, replacing: change.old, leaseTTLs: keys.leaseTTLs))
     }

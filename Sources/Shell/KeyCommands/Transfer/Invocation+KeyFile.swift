@@ -37,7 +37,7 @@ enum KeyFileFlags {
   static let mapFlags = Flag.list(depth, spreadsLists)
   static let all =
     Flag.list(into, strip, Scope.exclusions, Scope.optionalExclusions, prunes, DeletionLimit.flag, format) + mapFlags
-    + Flag.list(allowsEmpty, allowsIncomplete, GlobalFlags.salvage)
+    + Flag.list(LeasedKeys.skipFlag, allowsEmpty, allowsIncomplete, GlobalFlags.salvage)
 
   /// The same flags, described for `diff`, which changes nothing.
   static let diffFlags =
@@ -48,6 +48,7 @@ enum KeyFileFlags {
       DeletionLimit.flag, format)
     + mapFlags
     + Flag.list(
+      Flag.bool(LeasedKeys.skipFlag.flag.name, "ignore the keys that have a lease which the --with source lacks"),
       allowsEmpty,
       Flag.bool(
         "allow-incomplete",
@@ -107,7 +108,6 @@ extension Invocation {
       message throws(ShellError) in
       if !isSilent { try warn(message) }
     }
-    text.needsLeaseColumns = session.settings.isStrict || self[KeyFileFlags.prunes] || flags[Command.exitCodeFlag]
     if !isSilent {
       text.showNote = note
       text.showPossibleMistake = { message throws(ShellError) in try session.notePossibleMistake(Warning(message)) }

@@ -14,28 +14,23 @@ struct PutPlanner {
   private let layout: MapLayout
   private let isGuarded: Bool
   private let endedLeases: EndedLeasePolicy
-  /// False if a stored key must keep its lease, because nobody has agreed to take it away.
-  private let mayDetach: Bool
-  /// `diff` shows what `import` would refuse.
-  private let isDiff: Bool
+  private let leasedKeys: LeasedKeys
   private var leases: LeaseCache
   /// Maps each planned key's hash to the hash of its value and lease. Nil if the source is known not to repeat keys.
   private var planned: [Int: Int]?
   /// The stored keys that the import detaches from their leases.
   private(set) var detachedKeys = ChangeSet.Sample()
-  /// The stored keys that stay as they are, although the source has another lease for them, or none.
-  private(set) var keptKeys = ChangeSet.Sample()
 
   init(for invocation: Invocation, _ layout: MapLayout, isGuarded: Bool, hasDistinctKeys: Bool) {
     self.layout = layout
     self.isGuarded = isGuarded
     leases = LeaseCache(etcd: invocation.etcd)
-    mayDetach = invocation.mayMakeKeysPermanent
-    isDiff = invocation.isDiff
+    let requested = LeasedKeys(for: invocation)
+    leasedKeys = invocation.isDiff && requested == .refuse ? .change : requested  // `diff` shows what `import` refuses.
     endedLeases =
       if invocation[KeyFileFlags.allowsIncomplete], !invocation.flags[Confirmation.yes] {
         .skipKey
-      } else if mayDetach || isDiff {
+      } else if invocation.mayMakeKeysPermanent || invocation.isDiff {
         .makeKeyPermanent
       } else {
         .refuse
@@ -59,29 +54,22 @@ struct PutPlanner {
       status: ExitStatus.invalidInput)
   }
 
-  /// Throws if a new value would take a key, such as a lock, from its lease.
+  /// Throws if the source would take a key, such as a lock, from its lease.
   func checkDetachment(of keys: [KeyValue], replacing stored: (Data) -> KeyValue?) throws(ShellError) {
+    guard leasedKeys == .refuse else { return }
     var detached = ChangeSet.Sample()
-    for kv in keys where refusesToDetach(stored(kv.key), by: kv) { detached.add(kv.key) }
+    for kv in keys where wouldDetach(stored(kv.key), by: kv) { detached.add(kv.key) }
     if detached.count > 0 { throw Self.detachmentError(detached) }
   }
 
   static func detachmentError(_ keys: ChangeSet.Sample) -> ShellError {
-    ShellError(
-      "these keys would lose their leases: \(keys.listed)",
-      cause: "the source has other values for them, and other leases or none",
-      remedy: "skip them with --exclude, or add --yes to detach them from their leases",
-      status: ExitStatus.invalidInput)
-  }
-
-  private func refusesToDetach(_ stored: KeyValue?, by kv: KeyValue) -> Bool {
-    guard !mayDetach, !isDiff, let stored else { return false }
-    return wouldDetach(stored, by: kv) && !layout.isSame(stored.value, kv.value)
+    LeasedKeys.refusal(of: keys, cause: "the source has other leases for them, or none")
   }
 
   /// Without a lease the key would never expire, and nobody would renew the source's. kine's leases are only TTLs.
-  private func wouldDetach(_ stored: KeyValue, by kv: KeyValue) -> Bool {
-    stored.lease != 0 && stored.lease != kv.lease && (kv.lease == 0 || !leases.etcd.isKine)
+  private func wouldDetach(_ stored: KeyValue?, by kv: KeyValue) -> Bool {
+    guard let stored else { return false }
+    return stored.lease != 0 && stored.lease != kv.lease && (kv.lease == 0 || !leases.etcd.isKine)
   }
 
   /// The step that writes `kv`, which must have passed ``checkLeases(of:leaseTTLs:)``; empty if the key is unchanged. A
@@ -91,11 +79,7 @@ struct PutPlanner {
   {
     var kv = kv
     var step = ChangeSet.Step()
-    if refusesToDetach(stored, by: kv) { return ChangeSet.Step(remark: .hasLease(kv.key)) }
-    if !mayDetach, let stored, wouldDetach(stored, by: kv), layout.isSame(stored.value, kv.value) {
-      keptKeys.add(kv.key)
-      return step
-    }
+    if leasedKeys != .change, wouldDetach(stored, by: kv) { return ChangeSet.Step(remark: .hasLease(kv.key)) }
     if kv.lease == 0 {
       if let stored, stored.lease != 0 { detachedKeys.add(kv.key) }
     } else if let ttl = leaseTTLs[kv.lease], leases.etcd.isKine {
