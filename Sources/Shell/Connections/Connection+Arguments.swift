@@ -7,6 +7,7 @@ extension Connection {
   /// - Parameter otherEndpoints: empty to keep this connection's endpoints.
   package func arguments(replacingEndpointsWith otherEndpoints: [String] = []) -> [String] {
     var connection = self
+    connection.user = shownUser
     if !otherEndpoints.isEmpty { connection.endpoints = otherEndpoints }
     var flags = connection.flags.filter { !impliedFlags.contains($0) }
     let sshFlag = "--\(GlobalFlags.ssh.flag.name)"
@@ -20,6 +21,7 @@ extension Connection {
   /// The connection arguments for a process on a member's machine, which needs no SSH and lacks this user's contexts.
   package func argumentsOnMember(reaching endpoint: String) -> [String] {
     var connection = self
+    connection.user = shownUser
     connection.sshDestination = nil
     connection.localConfiguration = nil
     connection.endpoints = [endpoint]

@@ -48,6 +48,8 @@ package struct Connection: Sendable, Equatable {
   package internal(set) var credentialSource: CredentialSource?
   /// A token to use instead of a user and password.
   package var token: String?
+  /// Earlier connections of the session, whose credentials are withheld until it returns to their endpoints.
+  package var withheld: [Connection] = []
   var dialTimeout = Duration.seconds(2)
   var isDialTimeoutExplicit = false
   var keepAliveTime = Duration.seconds(2)
@@ -92,9 +94,14 @@ package struct Connection: Sendable, Equatable {
   package mutating func define(asContext name: String) {
     context = name
     baseContext = name
-    impliedFlags = flags
+    var shown = self
+    shown.user = shownUser
+    impliedFlags = shown.flags
     if hasCredentials { credentialSource = .context(name) }
   }
+
+  /// The user's name for messages. The text after a colon may be a password, although it is sent as part of the name.
+  package var shownUser: String? { user.map { $0.contains(":") ? "\($0.prefix { $0 != ":" }):***" : $0 } }
 
   package var hasCredentials: Bool { user != nil || token != nil }
 
@@ -103,6 +110,14 @@ package struct Connection: Sendable, Equatable {
     password = nil
     token = nil
     credentialSource = nil
+  }
+
+  package mutating func restoreCredentials(of earlier: Connection) {
+    user = earlier.user
+    password = earlier.password
+    isPasswordTiedToUser = earlier.isPasswordTiedToUser
+    token = earlier.token
+    credentialSource = earlier.credentialSource
   }
 
   package static func credentialsAreWithheld(because reason: String) -> String {
@@ -189,9 +204,11 @@ package struct Connection: Sendable, Equatable {
 
   /// Sets the user from etcdctl's notation, `NAME` or `NAME:PASSWORD`.
   ///
-  /// - Parameter separatePassword: a password from the same source. As in etcdctl, the whole text is then the name.
+  /// - Parameter separatePassword: a password from the same source. As in etcdctl, the whole text is then the name,
+  ///   unless it ends in that same password, which the server would log as part of the name.
   package mutating func setUser(_ text: String, password separatePassword: String? = nil) {
-    let splitCount = separatePassword?.isEmpty == false ? 0 : 1
+    let repeatsPassword = separatePassword.map { text.drop { $0 != ":" } == ":\($0)" } ?? false
+    let splitCount = separatePassword?.isEmpty == false && !repeatsPassword ? 0 : 1
     let parts = text.split(separator: ":", maxSplits: splitCount, omittingEmptySubsequences: false).map(String.init)
     if parts[0] != user, isPasswordTiedToUser { password = nil }
     user = parts[0]

@@ -29,7 +29,7 @@ extension Command {
     if connection.endpoints.isEmpty { connection.endpoints = session.etcd.endpoints }
     connection.password = nil
     connection.setUser(word.text, password: invocation.given(password))
-    let user = connection.user ?? ""
+    let user = connection.shownUser ?? ""
     if user.isEmpty { throw ShellError.badArguments("empty user name is not allowed", at: word) }
     if connection.password == nil {
       connection.password = try await session.input.nextSecret(prompt: "Password for \(user): ")

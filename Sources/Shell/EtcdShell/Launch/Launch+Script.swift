@@ -34,6 +34,17 @@ extension Launch {
       remedy: "pass parameters to a script with -v NAME=VALUE")
   }
 
+  /// True if a pipe or a file, rather than a terminal or /dev/null, gets the output of a single line.
+  var isOutputCaptured: Bool {
+    switch mode {
+    case .oneShot: break
+    case .script(let sources) where sources.count == 1 && sources[0].isSingleLine && followUp == nil: break
+    default: return false
+    }
+    var output = stat()
+    return fstat(STDOUT_FILENO, &output) == 0 && output.st_mode & S_IFMT != S_IFCHR
+  }
+
   static func isScriptPath(_ path: String) -> Bool {
     path.hasPrefix("./") || path.hasPrefix("../") || (path.contains("/") && access(path, F_OK) == 0)
   }

@@ -26,6 +26,11 @@ enum ScriptSource: Sendable, Equatable {
     return sources
   }
 
+  var isSingleLine: Bool {
+    guard case .lines(let lines) = self else { return false }
+    return lines.count == 1 && lines[0].split(separator: UInt8(ascii: "\n")).count == 1
+  }
+
   /// - Parameter console: flushed before the script waits for more of standard input.
   func open(_ console: Console) throws(ShellError) -> ScriptReader {
     switch self {

@@ -147,6 +147,7 @@ private struct V2Writer {
     if valueWord.origin == .variable { try invocation.refuseRecord(request.value, of: request.key) }
     let variables = valueWord.tracedValues
     invocation.traceWrite(of: valueWord, to: request.key)
+    try refuseMask(for: request.value, at: request.key)
     switch try await invocation.put(request, when: condition, leasedFor: try invocation.timeToLive()) {
     case nil: break  // A dry run.
     case .done(let response):
@@ -167,10 +168,24 @@ private struct V2Writer {
     return .range(.with { $0.kvs = [.with { $0.value = shown }] }, valueOnly: true)
   }
 
-  /// A secret is hidden, since the user asked only for a change. A pipe or a file was asked for the value itself.
+  /// A secret is hidden, since the user asked only for a change. etch's `|` and `>` ask for the value itself.
   private func hides(_ value: Data, at key: Data) -> Bool {
     invocation.audience != .etcdctl && !invocation.console.isRedirected
       && invocation.secretPolicy.hides(value, named: key, on: invocation.evidenceToHide)
+  }
+
+  private var needsValue: Bool {
+    invocation.isOutputAResult && invocation.format == .simple && !invocation.showsSecrets
+  }
+
+  private func refuseMask(for value: Data, at key: Data, leaving state: String = "nothing was changed")
+    throws(ShellError)
+  {
+    guard needsValue, hides(value, at: key) else { return }
+    throw .badArguments(
+      "\(invocation.command.name) would print \(Secrets.mask) to a pipe or file instead of the value; \(state)",
+      cause: "the value may be a secret",
+      remedy: "add `> /dev/null` to discard the output, or --show-secrets if the caller needs the value")
   }
 
   func remove(_ key: Data, when condition: WriteCondition) async throws {
@@ -183,8 +198,13 @@ private struct V2Writer {
         of: try await TransactionPreview(of: request, on: invocation.etcd).changes)
       return
     }
+    if needsValue, let kv = try await invocation.etcd.readablePair(key, at: 0), condition.compare(key).holds(for: kv) {
+      try refuseMask(for: kv.value, at: key)
+    }
     switch try await invocation.etcd.delete(key, when: condition) {
     case .done(let response):
+      // Another client may have stored a secret since the check.
+      for kv in response.prevKvs { try refuseMask(for: kv.value, at: key, leaving: "the key was deleted") }
       // A real deletion's JSON is etcd's exact response, but that of a dry run is a preview.
       var shown = response
       for index in shown.prevKvs.indices where invocation.session.settings.writes.isDryRun {

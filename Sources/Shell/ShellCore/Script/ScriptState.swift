@@ -1,3 +1,4 @@
+import Essentials
 import Keyspace
 import ShellInput
 import ShellLanguage
@@ -26,6 +27,8 @@ package final class ScriptState: Sendable {
     var mayBypassReadOnlyContext = false
     /// True if the script seeds the embedded node with data, for other clients to use afterwards.
     package var isSeed = false
+    /// True if a pipe or a file gets the output of a single command or a lone `-c` line, and so expects a result.
+    package var isOutputCaptured = false
     /// True while the script of `--stay` runs, which must not wait in a pager.
     package var isBeforePrompt = false
     /// The leases for which the session has run `lease revoke`.
@@ -37,6 +40,8 @@ package final class ScriptState: Sendable {
   }
 
   private let state = Mutex(State())
+  /// A file that was changed before this date is not the script's own.
+  let startDate = Date.nowForFiles
   private let written = Atomic(false)
   package let canceller = TaskCanceller<Int32, Never>()
 

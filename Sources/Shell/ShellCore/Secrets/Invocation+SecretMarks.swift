@@ -1,4 +1,5 @@
 import Essentials
+import Keyspace
 import ShellFlags
 import ShellLanguage
 import ShellOutput
@@ -14,17 +15,21 @@ extension Invocation {
 
   /// Records that the word, which may contain variables, is written to `key`.
   package func traceWrite(of word: Word, to key: Data) {
-    if let name = word.variableName, Secrets.isSecretByName(word.data, at: Self.withoutSecretsDirectory(key)) {
+    if let name = word.variableName, Secrets.isSecretByName(word.data, at: key) {
       session.changeVariables { $0.hide(name) }
+      if session.isDryRun {
+        session.script.changeSecretMarks { $0.mark(Self.source(ofValue: word.bytes[...]), on: .name) }
+      }
+    } else if !word.valueParts.isEmpty, session.isDryRun {
+      // The preview is printed at the end, when a later line may have shown that one of these values is a secret.
+      link(key, to: Set(word.valueParts.map { Self.source(ofValue: word.bytes[$0]) }), copying: nil, isSecret: false)
     }
     if !word.tracedValues.isEmpty { traceWrite(of: word.data, to: key, from: word.tracedValues) }
   }
 
-  /// A directory named `secrets` also has ordinary settings, so it says nothing about a variable that is written there.
-  private static func withoutSecretsDirectory(_ key: Data) -> Data {
-    let segments = key.split(separator: UInt8(ascii: "/"))
-    let kept = segments.dropLast().filter { !$0.elementsEqual("secrets".utf8) } + segments.suffix(1)
-    return Data(kept.joined(separator: "/".utf8))
+  /// A name that stands for a variable's value in marks and links, as if it were a key.
+  private static func source(ofValue value: ArraySlice<UInt8>) -> [UInt8] {
+    [0] + "\(Data(value).fingerprint())".utf8
   }
 
   /// Records that `value`, which was built from `variables`, is written to `key`.

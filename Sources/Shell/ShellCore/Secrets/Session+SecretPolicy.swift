@@ -22,6 +22,14 @@ extension Invocation {
     SecretPolicy(showsSecrets: showsSecrets, marks: session.script[\.secretMarks])
   }
 
+  /// True if the caller takes this command's output for a value, so that a mask would be a wrong result. The output of
+  /// a loop, a sourced file or a dry run is a log.
+  package var isOutputAResult: Bool {
+    audience == .script && session.script[\.isOutputCaptured] && RunningLoop.current == nil
+      && [nil, "-c"].contains(session.script[\.place]?.name) && !session.settings.writes.isDryRun
+      && !flags[DryRun.flag]
+  }
+
   package func didHideValue() { session.script[\.hasHiddenValue] = true }
 
   /// How certain it must be that a value is secret before a result masks it. Only the prompt also hides what merely

@@ -10,7 +10,7 @@ extension Connection {
   /// - Parameter console: receives the log of `--debug`.
   package func open(_ console: Console) throws -> Session.Node {
     let etcd = try makeClient(console)
-    let userPrefix = user.map { "\($0)@" } ?? ""
+    let userPrefix = shownUser.map { "\($0)@" } ?? ""
     // The adapter changes requests only if the server turns out to be kine, an etcd API on top of SQL.
     let adapted = KineAdapter(etcd) { request async throws(EtcdError) in try await etcd.watchWithoutID(request) }
     var node = Session.Node(

@@ -49,6 +49,8 @@ package final class Session: Sendable {
     /// The user whose roles apply if authentication is on: the login, or else the certificate's common name.
     package var user: String?
     package var protectedFiles = ProtectedFiles()
+    /// Set if a port that nobody has asked for serves every user of the machine.
+    package var privacyFailure: EtcdError?
     package var dataDirectory: DataDirectory?
     /// The path of the ``LabSocket``, if the cluster is embedded in another etch process.
     package var labSocket: String?
@@ -185,6 +187,7 @@ package final class Session: Sendable {
   package var format: OutputFormat { state.withLock { $0.settings.format } }
   package var isHex: Bool { state.withLock { $0.settings.isHex } }
   package var showsFrames: Bool { state.withLock { $0.settings.showsFrames } }
+  var isDryRun: Bool { state.withLock { $0.settings.writes.isDryRun } }
   var aliases: [String: [Word]] { state.withLock { $0.settings.aliases } }
   var hasAliases: Bool { state.withLock { !$0.settings.aliases.isEmpty } }
 

@@ -1,4 +1,5 @@
 import DiskIO
+import Essentials
 import Platform
 
 /// An absolute path without symbolic links, even if the file or its directory doesn't exist yet.
@@ -15,4 +16,23 @@ package func hasContent(_ path: String) -> Bool {
   let emptyExportSize = "{}\n".utf8.count
   var information = stat()
   return stat(path, &information) == 0 && information.st_size > emptyExportSize
+}
+
+/// When a file was last changed; nil if there is none. Follows symbolic links.
+package func modificationDate(of path: String) -> Date? {
+  (try? FileManager.default.attributesOfItem(atPath: resolvedPath(path)))?[.modificationDate] as? Date
+}
+
+extension Date {
+  /// The earliest date that a file can have if it is written from now on. Linux dates files by a clock that lags.
+  package static var nowForFiles: Date {
+    #if os(Linux)
+      var time = timespec()
+      clock_gettime(CLOCK_REALTIME_COARSE, &time)
+      let roundingError = 0.000_01
+      return Date(timeIntervalSince1970: Double(time.tv_sec) + Double(time.tv_nsec) / 1e9 - roundingError)
+    #else
+      return .now
+    #endif
+  }
 }

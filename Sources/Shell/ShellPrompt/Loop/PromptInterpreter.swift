@@ -159,7 +159,7 @@ struct PromptInterpreter: Sendable {
   private var identity: String {
     if session.node.isEmbedded { return "not logged in; the embedded node (\(session.node.name)) needs no login" }
     let connection = session.connection
-    var user = connection.user ?? "no user"
+    var user = connection.shownUser ?? "no user"
     if connection.token != nil {
       user = "the user named in the JWT"
     } else if connection.user == nil,
