@@ -31,7 +31,10 @@ extension Command {
     if options.isRangeImplied { try invocation.warnOfImpliedRange() }
 
     guard let response = try await invocation.delete(request) else { return }
-    if response.deleted == 0 { try await invocation.refuseIfMissedKeys() }
+    if response.deleted == 0 {
+      try await invocation.refuseIfMissedKeys()
+      try await invocation.refuseIfMisread()
+    }
 
     guard invocation.personReadsResults else { return try await invocation.show(.deleteRange(response)) }
     try await invocation.showForPerson(response, of: request.range)
@@ -46,7 +49,7 @@ extension Command {
   private static func batchedDelete(_ invocation: Invocation) throws -> RequestOp? {
     let request = try DeleteOptions(invocation).request(for: invocation)
     guard request.rangeEnd.isEmpty, invocation.filter.isEmpty, !invocation.personReadsResults,
-      !invocation.mayMissKeys(at: 0)
+      !invocation.mayMissKeys(at: 0), invocation.textBeforeBraces == nil
     else { return nil }
     return .with { $0.requestDeleteRange = request }
   }
@@ -60,6 +63,34 @@ extension Invocation {
     if !personReadsResults { plan.show = { Differences(self).showKey(of: $0, after: "") } }
     guard filter.isEmpty else { return try await Removal(plan).run(request) }
     return try await plan.carryOut(request)
+  }
+
+  /// The start of a name such as `/config/{debug,trace}`; nil unless it has a list in braces, typed without quotes.
+  fileprivate var textBeforeBraces: Data? {
+    let word = words[0]
+    guard let open = word.bytes.firstIndex(of: UInt8(ascii: "{")), word.quotedSource == nil, !word.isFromCommandLine,
+      !context.isForEtcdctl, !word.valueParts.contains(where: { $0.contains(open) }), word.text.hasListInBraces
+    else { return nil }
+    return Data(word.bytes[..<open])
+  }
+
+  /// Call this after nothing was deleted. Throws if the user probably meant keys that exist.
+  fileprivate func refuseIfMisread() async throws {
+    let word = words[0]
+    if let head = textBeforeBraces,
+      let response = try? await etcd.range(RangeRequest(KeyRange(prefix: head)) { $0.countOnly = true }),
+      response.count > 0
+    {
+      throw ShellError.badArguments(
+        "nothing was deleted, because etch does not expand braces",
+        remedy: "write out each name; for a key with braces in its name, quote it", at: word)
+    }
+    guard flags[Scope.directory], hasAddedSlash, !isPattern(at: 0), filter.isEmpty, word.bytes.count > 1,
+      (try? await etcd.pair(word.data.dropLast()))?.kv != nil
+    else { return }
+    throw ShellError.badArguments(
+      "nothing was deleted, because \(quoted(word.data.dropLast())) is a key, and -r selects only a directory",
+      remedy: "omit -r, or use `rm -r` for a key or a directory; for only the directory, add a slash", at: word)
   }
 
   fileprivate func showForPerson(_ response: DeleteRangeResponse, of range: KeyRange) async throws {

@@ -50,7 +50,7 @@ extension Invocation {
       error.commands = hint.commands
     } else if !isDirectory, let other = await similarlySpelledKey(for: key) {
       error.message += "; did you mean \(quotedForPasting(other))?"
-    } else if isTypedAtPrompt, String(decoding: key, as: UTF8.self).contains(/\{[^{}]*,[^{}]*\}/) {  // {a,b}
+    } else if isTypedAtPrompt, String(decoding: key, as: UTF8.self).hasListInBraces {
       error.remedy = "etch does not expand braces, so write out each name"
     }
   }
@@ -164,4 +164,9 @@ extension Invocation {
     return KeyHint(
       text: "\(quoted(directory)) is a directory with \(keyCount(count))", advice: advice)
   }
+}
+
+extension String {
+  /// True if Bash would expand `{a,b}` or `{1..3}` in this text.
+  var hasListInBraces: Bool { contains(/\{[^{}]*(,|\.\.)[^{}]*\}/) }
 }

@@ -53,7 +53,6 @@ extension Command {
     let parts = try OneLineTransaction.comparisons(in: invocation.words[...], after: invocation.words[0])
     let clusterParts = try parts.compactMap { words in try ClusterComparison(words).map { (words, $0) } }
     let keyParts = try parts.filter { try ClusterComparison($0) == nil }
-    for (words, _) in clusterParts { invocation.noteLiteralQuotes(in: words) }
     var comparisons: [Comparison] = []
     for words in keyParts { comparisons.append(try await Comparison(words, for: invocation, isAssertion: true)) }
     let head = "assertion failed"
@@ -66,7 +65,7 @@ extension Command {
         }
         if comparisons.isEmpty { return nil }
         let verdict = try await Verdict(on: comparisons, for: invocation)
-        try verdict.checkNumbers(needsNumbers: invocation.context.wantsAnswer)
+        try verdict.checkMeaning(needsNumbers: invocation.context.wantsAnswer)
         return verdict.failure(head, at: keyParts.map(\.first))
       } catch let error as EtcdError where error.isUnavailableOrTimeout && limit > .zero {
         // Return the error so that the check is retried, because the cluster may only be electing a leader.

@@ -13,9 +13,11 @@ struct ClusterComparison {
   /// Returns nil unless the words begin with `cluster(`.
   init?(_ words: ArraySlice<Word>) throws(ShellError) {
     guard let first = words.first, first.bytes.starts(with: "cluster(".utf8) else { return nil }
-    let compare = try Comparison.parse(words, target: "value")  // Parsed like value(KEY), with the property as KEY.
+    let typed = try TypedComparison(words)
+    // Parsed like value(KEY), with the property as KEY.
+    let compare = try Comparison.compare(typed, target: "value", sign: typed.sign, at: first)
     result = compare.result
-    expected = String(decoding: compare.value, as: UTF8.self)
+    expected = String(decoding: typed.unquotedValue ?? typed.value, as: UTF8.self)  // No property has quotes.
     // A revision needs a number. The other properties can be compared only for equality.
     guard let property = Property(rawValue: String(decoding: compare.key, as: UTF8.self)),
       property == .revision ? Int64(expected) != nil : [.equal, .notEqual].contains(result)

@@ -18,6 +18,8 @@ package struct Comparison {
   private var quantity: Quantity?
   /// True for `>=` and `<=`, which only a ``Quantity`` has.
   private var includesEqual = false
+  /// The value without its quotes, if they are compared too.
+  private var unquotedValue: Data?
 
   /// The targets that the client decides, because etcd compares values as bytes, and can't compare counts.
   package enum Quantity: String, CaseIterable {
@@ -57,6 +59,7 @@ package struct Comparison {
     self.init(compare, from: typed.hasListedKey ? Viewpoint() : viewpoint)
     self.quantity = quantity
     self.includesEqual = includesEqual
+    if compare.target == .value { unquotedValue = typed.unquotedValue.map { Data($0) } }
     if quantity != nil, Self.number(compare.value) == nil {
       throw ShellError.badArguments("\(Quoting.shown(Array(compare.value))) is not a number", at: words.last)
     }
@@ -104,7 +107,9 @@ package struct Comparison {
       .badArguments("count needs a directory, but \(problem)", remedy: remedy, at: word)
     }
     let name = Quoting.quoted(compare.key)
-    if word.bytes.contains("()".utf8) { throw refusal("the name is empty", remedy: "name one, such as `count(/)`") }
+    if word.bytes.contains("()".utf8) {
+      throw refusal("the name is empty", remedy: "name one; to count all keys, use `get --prefix '' --count-only`")
+    }
     // A system shell needs quotes around a pattern too, so they don't show that the wildcards are meant literally.
     var isPattern = keyAsTyped(in: word)?.hasActiveWildcard == true
     let pattern = KeyPattern(wholeKey: Array(compare.key))
@@ -120,11 +125,29 @@ package struct Comparison {
     if word.valueParts.contains(where: { $0.isEmpty && "(/".utf8.contains(word.bytes[..<$0.lowerBound].last ?? 0) }) {
       throw refusal("a variable is empty", remedy: "check the `let` command or -v flag that sets the variable")
     }
-    guard DirectoryPath.prefix(of: compare.key) != compare.key,
-      (try? await invocation.etcd.pairs(of: [compare.key]).isEmpty) == false,
-      try await invocation.etcd.isDirectoryEmpty(compare.key)
-    else { return }
-    throw refusal("\(name) is a key", remedy: "use `version(KEY) > 0` for a key, or add a slash for the directory")
+    let directory = DirectoryPath.prefix(of: compare.key)
+    func hasKeys(in range: KeyRange) async -> Bool {  // False also if the user may not read the range.
+      let request = RangeRequest(range, at: invocation.viewpoint.revision) { $0.countOnly = true }
+      return (try? await invocation.etcd.range(request).count).map { $0 > 0 } ?? false
+    }
+    // The count itself reports a failure, and `--within` retries that.
+    let isEmpty = try? await invocation.etcd.isDirectoryEmpty(directory, at: invocation.viewpoint.revision)
+    guard isEmpty == true else { return }
+    if directory != compare.key, await hasKeys(in: KeyRange(prefix: compare.key)) {
+      if await hasKeys(in: KeyRange(key: compare.key)) {
+        throw refusal("\(name) is a key", remedy: "use `version(KEY) > 0` for a key, or add a slash for the directory")
+      }
+      throw refusal(
+        "\(name) is only the start of other names",
+        remedy: "add a slash for the empty directory, or count those keys with `get --prefix PREFIX --count-only`")
+    }
+    let hasSlash = compare.key.first == DirectoryPath.separator
+    let other = hasSlash ? Data(compare.key.dropFirst()) : [DirectoryPath.separator] + compare.key
+    guard await hasKeys(in: KeyRange(prefix: other)) else { return }
+    throw ShellError.badArguments(
+      "\(Quoting.quoted(directory)) is empty, but there are such keys \(hasSlash ? "without" : "with") a leading slash",
+      remedy: "\(hasSlash ? "remove" : "add") the slash, or count any prefix with `get --prefix PREFIX --count-only`",
+      at: word)
   }
 
   /// The read whose response decides the comparison.
@@ -159,10 +182,16 @@ package struct Comparison {
   var hasQuantity: Bool { quantity != nil }
 
   /// True for `value(KEY) < 3`.
-  var ordersNumberAsBytes: Bool {
+  private var ordersNumberAsBytes: Bool {
     !hasQuantity && compare.target == .value && [.less, .greater].contains(compare.result)
       && Self.number(compare.value) != nil
   }
+
+  /// True if the key's value shows whether the comparison asks what the user meant.
+  var mayBeMisread: Bool { ordersNumberAsBytes || unquotedValue != nil }
+
+  /// True if the stored value differs from the expected one only by its quotes.
+  func differsOnlyByQuotes(from found: KeyValue?) -> Bool { found != nil && found?.value == unquotedValue }
 
   /// True for `number(KEY)` of a key whose value is some other text.
   func lacksNumber(in found: KeyValue?) -> Bool { hasQuantity && found != nil && holdsForNumbers(found) == nil }
@@ -237,14 +266,8 @@ package struct Comparison {
     }
   }
 
-  /// Reads a comparison from the words of a command line, with or without spaces around the operator. If `target` is
-  /// not nil, it replaces the target that was typed, such as `mod`.
-  static func parse(_ words: ArraySlice<Word>, target: String?) throws(ShellError) -> Compare {
-    let typed = try TypedComparison(words)
-    return try compare(typed, target: target ?? typed.target, sign: typed.sign, at: words.first)
-  }
-
-  private static func compare(_ typed: TypedComparison, target: String, sign: String, at word: Word?)
+  /// The comparison with another target and sign than were typed.
+  static func compare(_ typed: TypedComparison, target: String, sign: String, at word: Word?)
     throws(ShellError) -> Compare
   {
     do throws(ShellError) {
@@ -262,6 +285,9 @@ package struct Comparison {
     let line = String(decoding: bytes, as: UTF8.self)
     func malformed(_ remedy: String = #"use the form `mod("KEY") = "3"`"#) -> ShellError {
       ShellError("malformed comparison: \(line)", remedy: remedy)
+    }
+    if OneLineTransaction.requests.contains(where: { line.hasPrefix("\($0) ") }) {
+      throw malformed("the comparisons come first; if there are none, begin with an empty line")
     }
     guard let parenthesis = bytes.firstIndex(of: UInt8(ascii: "(")) else { throw malformed() }
     let target = String(decoding: bytes[..<parenthesis], as: UTF8.self)

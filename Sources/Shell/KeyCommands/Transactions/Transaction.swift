@@ -119,7 +119,7 @@ extension Invocation {
     if comparisons.contains(where: \.hasQuantity) {
       (response, verdict) = try await carryOut(request, deciding: comparisons, by: plan)
     } else {
-      try await Verdict(on: comparisons.filter(\.ordersNumberAsBytes), for: self).checkNumbers(needsNumbers: true)
+      try await Verdict(on: comparisons.filter(\.mayBeMisread), for: self).checkMeaning(needsNumbers: true)
       response = try await carryOut(request, by: plan)
     }
     if !plan.isDryRun { try await show(.txn(response)) }
@@ -141,7 +141,7 @@ extension Invocation {
     let attemptLimit = 100
     for _ in 0..<attemptLimit {
       let verdict = try await Verdict(on: comparisons, for: self)
-      try verdict.checkNumbers(needsNumbers: true)
+      try verdict.checkMeaning(needsNumbers: true)
       var chosen = TxnRequest()
       chosen.compare = verdict.conditions
       chosen.success = verdict.holds ? request.success : request.failure

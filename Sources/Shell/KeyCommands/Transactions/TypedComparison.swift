@@ -24,6 +24,8 @@ struct TypedComparison {
   private(set) var value: [UInt8] = []
   /// A warning for the user if quotes or spaces that look like syntax were taken literally.
   private(set) var ambiguityNote: String?
+  /// The text between the quotes, if ``value`` has literal quotes around it.
+  private(set) var unquotedValue: [UInt8]?
   private let words: ArraySlice<Word>
 
   init(_ words: ArraySlice<Word>) throws(ShellError) {
@@ -71,6 +73,7 @@ struct TypedComparison {
         value = []
         ambiguityNote = nil
       } else {
+        unquotedValue = quoted.bytes
         ambiguityNote = "the quotes are part of the value that is compared"
       }
     }

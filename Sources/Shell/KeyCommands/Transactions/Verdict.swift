@@ -21,14 +21,20 @@ struct Verdict {
   /// The conditions under which the keys are still as they were read.
   var conditions: [Compare] { cases.map { KeyChange(key: $0.comparison.compare.key, old: $0.found).condition } }
 
-  /// Throws if two numbers sort differently as bytes, which etcd compares.
+  /// Throws if the user probably meant another comparison, which has another result: without the quotes around the
+  /// value, or of numbers that sort differently as bytes.
   ///
   /// - Parameter needsNumbers: true if a branch depends on the result, so that other text must not count as false.
-  func checkNumbers(needsNumbers: Bool) throws(ShellError) {
+  func checkMeaning(needsNumbers: Bool) throws(ShellError) {
     for (comparison, found) in cases {
       let text = comparison.text(under: policy)
       if needsNumbers, comparison.lacksNumber(in: found) {
         throw ShellError("\(text) needs a number", cause: comparison.fact(about: found, under: policy))
+      }
+      if comparison.differsOnlyByQuotes(from: found) {
+        throw .badArguments(
+          "\(text) compares the quotes too, and the stored value differs only by them",
+          remedy: #"remove the quotes; to compare them, write `value("KEY") = "\"TEXT\""`"#)
       }
       guard comparison.misordersNumbers(in: found) else { continue }
       throw .badArguments(

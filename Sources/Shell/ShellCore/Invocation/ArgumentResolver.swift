@@ -63,6 +63,7 @@ struct ArgumentResolver: Sendable {
       for (index, parameter) in zip(invocation.ownArgumentIndices, typed.command.parameters)
       where (parameter.isKey || parameter.kind == .directory) && invocation.patterns[index] == nil {
         invocation.words[index].bytes = Array(DirectoryPath.prefix(of: invocation.words[index].data))
+        if invocation.words[index].bytes != typed.words[index].bytes { invocation.hasAddedSlash = true }
       }
       invocation.flags.switchOn(Scope.prefix.flag, word: word)
     }

@@ -38,6 +38,8 @@ package struct Invocation: Arguments, Sendable {
   var loopExclusions: [Int: [KeyPattern]] = [:]
   /// True if the check for a mistyped first key is postponed until that key turns out to be missing.
   var isFirstNameUnchecked = false
+  /// True if `-r` has appended a slash to a name.
+  package internal(set) var hasAddedSlash = false
   /// True if a selecting word is missing or has no leading slash, so that it depends on the session's directory.
   let hasRelativeName: Bool
   private let release = ServerRelease()
