@@ -59,23 +59,21 @@ struct CSVFile {
     }
     func isTitle(_ line: ArraySlice<UInt8>) -> Bool {
       let hasText = line.contains { $0 > Self.space && $0 != header.delimiter }
-      // Excel's `sep=;` line is not a title, and needs no warning.
-      return hasText && !line.starts(with: "sep=".utf8)
+      // Excel's `sep=;` line and PowerShell's `#TYPE` line are not titles, and need no warning.
+      return hasText && !line.starts(with: "sep=".utf8) && !line.starts(with: "#TYPE ".utf8)
     }
     if let title = lines[..<start].firstIndex(where: isTitle) {
       try text.warn("is above the header and is ignored", kind: "title", line: title + 1)
     }
     for (index, name) in header.names.enumerated() where index != header.key && index != header.value && !name.isEmpty {
       if name == "key" || name == "value" { throw text.flaw("has two columns named \(name)", line: start + 1) }
-      let column = "has the unknown column \(Quoting.shown(Array(name.utf8)))"
-      let message = "\(column), which is ignored"
       // Ignoring a TTL or a lease loses data, since the keys would never expire. Other columns count as comments.
-      if name != "ttl", name != "lease" {
-        text.note(message, kind: name, line: start + 1)
-      } else if text.needsLeaseColumns {
-        try text.reportGap(message, line: start + 1)
+      if name == "ttl" || name == "lease" {
+        try text.reportGap(
+          "has the column \(name), which cannot be imported, so its keys would never expire", line: start + 1)
       } else {
-        try text.warn(message, kind: name, line: start + 1)
+        text.note(
+          "has the unknown column \(Quoting.shown(Array(name.utf8))), which is ignored", kind: name, line: start + 1)
       }
     }
     var file = CSVFile(rest: bytes[(lines[start].endIndex + 1)...], delimiter: header.delimiter, line: start + 2)
@@ -89,6 +87,7 @@ struct CSVFile {
           remedy: "double each quote character inside a quoted cell",
           line: line)
       }
+      for cell in row where !cell.isQuoted { try text.checkNoMark(in: cell.bytes[...], line: line) }
       let cells = row.map { header.isPadded && !$0.isQuoted ? Array($0.bytes.trimmed) : $0.bytes }
       if let (key, value) = try pair(in: cells, below: header, line: line, &text) {
         if !row[header.key].isQuoted { try text.checkEdges(of: key, line: line) }

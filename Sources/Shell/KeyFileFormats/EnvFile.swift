@@ -13,13 +13,17 @@ struct EnvFile {
   private var line = 1
   /// True if the line begins with `export`, and so is meant for a shell.
   private var isExported = false
+  /// True once an unquoted value has had one of Java's escapes.
+  private var hasJavaEscape = false
 
   private static let newline = UInt8(ascii: "\n")
   /// How shells write a single quote within single quotes.
   private static let quoteInQuotes = Array(#"'\''"#.utf8)
   private static let escapes = Dictionary(uniqueKeysWithValues: zip("nrt\"\\$`".utf8, "\n\r\t\"\\$`".utf8))
 
-  static func keys(in bytes: [UInt8], _ text: inout KeyFileText) throws(ShellError) -> [KeyValue] {
+  /// - Parameter mayBeProperties: true if neither the file's name nor the user has said what its format is.
+  static func keys(in bytes: [UInt8], mayBeProperties: Bool, _ text: inout KeyFileText) throws(ShellError) -> [KeyValue]
+  {
     var file = EnvFile(rest: bytes[...])
     var list = KeyList()
     while !file.rest.isEmpty {
@@ -27,7 +31,18 @@ struct EnvFile {
       if let name = try file.name(text) {
         try list.add(Data(name), Data(file.value(&text)), line: line, lastWins: true, &text)
       }
+      try text.checkNoMark(in: file.restOfLine, line: file.line)  // In a comment or an unquoted value.
       file.skip(file.restOfLine.count + 1)
+    }
+    // No shell variable has a dot in its name.
+    if mayBeProperties, file.hasJavaEscape || list.keys.contains(where: { $0.key.contains(UInt8(ascii: ".")) }) {
+      var trial = text.silenced
+      guard (try? PropertiesFile.keys(in: bytes, &trial)) == list.keys else {
+        throw text.error(
+          "\(text.name) could be a .env file or a Java properties file",
+          cause: "these formats read its quotes, comments, spaces or backslashes differently",
+          remedy: "pass --format env or --format properties")
+      }
     }
     return list.keys
   }
@@ -60,15 +75,11 @@ struct EnvFile {
     let typed = restOfLine
     let restBefore = rest
     let startLine = line
-    let quote = typed.trimmed.first.flatMap { "\"'`".utf8.contains($0) ? $0 : nil }
+    let quote = typed.trimmed.first.flatMap { "\"'".utf8.contains($0) ? $0 : nil }
     let value: [UInt8]
     if let quote {
       skip(typed.trimmed.startIndex - rest.startIndex + 1)
       value = try readQuoted(by: quote, &text)
-      if quote == UInt8(ascii: "`") {
-        try text.warn(
-          "has a value in backticks; it is stored as text, not run as a command", kind: "`", line: startLine)
-      }
     } else {
       // A # begins a comment only after whitespace.
       let comment = typed.indices.dropFirst().first { typed[$0] == UInt8(ascii: "#") && typed[$0 - 1] <= 0x20 }
@@ -90,11 +101,12 @@ struct EnvFile {
   }
 
   /// Warns about or rejects a value that a shell or Java would read differently.
-  private func checkUnquoted(_ value: [UInt8], _ text: inout KeyFileText) throws(ShellError) {
-    guard value.contains(where: "=\\';".utf8.contains) else { return }  // A quick test before the regexes.
+  private mutating func checkUnquoted(_ value: [UInt8], _ text: inout KeyFileText) throws(ShellError) {
+    guard value.contains(where: "=\\';`".utf8.contains) else { return }  // A quick test before the regexes.
     let typed = String(decoding: value, as: UTF8.self)
     let shellSyntax = [
       ("$'…'", typed.hasPrefix("$'") && typed.hasSuffix("'")),
+      ("backticks", typed.hasPrefix("`")),
       ("a backslash before a space", typed.contains(#"\ "#)),
       ("a final semicolon", isExported && typed.hasSuffix(";")),
     ]
@@ -111,7 +123,9 @@ struct EnvFile {
       }
       try text.warn("has two assignments; the second is stored as part of the first value", kind: "=", line: line)
     }
+    if typed.contains(#"\\"#) { hasJavaEscape = true }
     if typed.contains(/\\([:=]|u[0-9a-fA-F]{4}|$)/) {  // Java's \:, \=, \uXXXX or line continuation.
+      hasJavaEscape = true
       try text.warn(
         "has a backslash, which is stored literally; use --format properties to interpret Java escapes", kind: "Java",
         line: line)

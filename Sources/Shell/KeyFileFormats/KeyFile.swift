@@ -1,6 +1,7 @@
 import Documents
 import Essentials
 import EtcdAPI
+import GoText
 import Keyspace
 import ShellLanguage
 
@@ -181,8 +182,10 @@ package struct KeyFile: KeyPages {
     case .folder:
       throw text.error(
         "\(text.name) is not a directory", remedy: "omit --format folder")
-    case .env: return inDirectory(try EnvFile.keys(in: await plainText(), &text))
-    case .properties: return inDirectory(try PropertiesFile.keys(in: await plainText(orLatin1: true), &text))
+    case .env:
+      let isGuessed = requestedFormat == nil && !KeyFileFormat.isEnvName(text.name)
+      return inDirectory(try EnvFile.keys(in: await plainText(), mayBeProperties: isGuessed, &text))
+    case .properties: return inDirectory(try PropertiesFile.keys(in: await plainText(), &text))
     case .csv: return inDirectory(try CSVFile.keys(in: await plainText(), &text))
     case .yaml: return try keys(inYAML: await text.rest())
     case .ndjson:
@@ -208,11 +211,10 @@ package struct KeyFile: KeyPages {
       try text.warn("is read as one key-value pair; \(mapAdvice)", kind: "record", line: line)
       return keys
     }
-    // `export` lays out a map on several lines.
-    if isDetected, KeyRecords.isCapitalizedRecord(first), text.isValueOnOneLine {
+    if isDetected, KeyRecords.isCapitalizedRecord(first) {
       throw text.flaw(
         "could be a key-value record or a map of two keys",
-        remedy: "write a record's fields in lower case, as key and value; \(mapAdvice)")
+        remedy: "\(KeyRecords.remedyForCase); \(mapAdvice)")
     }
     if try await text.nextJSON() != nil {
       throw text.flaw(
@@ -224,22 +226,34 @@ package struct KeyFile: KeyPages {
   }
 
   /// Reads the rest of the file, and reports zero bytes, which a crash can leave in a file that was being written.
-  private mutating func plainText(orLatin1: Bool = false) async throws -> [UInt8] {
-    let bytes = try await text.rest(orLatin1: orLatin1)
+  private mutating func plainText() async throws -> [UInt8] {
+    let bytes = try await text.rest()
     if let zero = bytes.firstIndex(of: 0) {
-      try text.reportGap("has a zero byte, so the file may be damaged", line: bytes[..<zero].count { $0 == 0x0a } + 1)
+      try text.reportGap(
+        "has a zero byte, so the file may be damaged, or partly in UTF-16",
+        line: bytes[..<zero].count { $0 == 0x0a } + 1)
     }
     return bytes
   }
 
   private mutating func keys(inMaps maps: [Document]) throws(ShellError) -> [KeyValue] {
     isMap = true
+    if requestedFormat == nil, layout.depth == nil, let path = maps.lazy.compactMap(KeyRecords.pathOfDump).first {
+      let filter = path.map { $0.name.wholeMatch(of: /[A-Za-z_]\w*/) == nil ? ".\"\($0.name)\"" : ".\($0.name)" }
+      throw text.flaw(
+        "has a list of stored keys within a map", cause: "each field of that map would become a key instead",
+        remedy: """
+          import only that list, as in `jq \(shellQuoted(filter.joined().utf8)) FILE | etch import -`; to import the \
+          map itself, pass --format json or --format yaml
+          """, line: path.last?.place?.line)
+    }
     return inDirectory(try layout.keys(in: maps, &text))
   }
 
   private mutating func keys(inYAML source: [UInt8]) throws -> [KeyValue] {
     let newline = UInt8(ascii: "\n")
     let lines = source.split(separator: newline, omittingEmptySubsequences: false).map(TextFile.withoutMark)
+    for (index, line) in lines.enumerated() { try text.checkNoMark(in: line, line: index + 1) }
     let hasMarks = lines.reduce(lines.count - 1) { $0 + $1.count } < source.count
     let bytes = hasMarks ? Array(lines.joined(separator: [newline])) : source
     let documents: [Document]

@@ -12,6 +12,10 @@ package enum KeyFileFormat: String, FlagChoice {
     return parts?.dropFirst().last?.lowercased() ?? ""
   }
 
+  static func isEnvName(_ path: String) -> Bool {
+    ending(of: path) == "env" || path.split(separator: "/").last?.lowercased().hasPrefix(".env.") == true
+  }
+
   /// Detects the format from the file name, or else from the first lines. Records are detected as `json`.
   init?(name: String, head: [String]) {
     let ending = Self.ending(of: name)
@@ -30,9 +34,10 @@ package enum KeyFileFormat: String, FlagChoice {
       self = .csv
     } else if first.hasPrefix("{") || first.hasPrefix("[") || ["json", "ndjson", "jsonl"].contains(ending) {
       self = .json
-    } else if ending == "env" || name.split(separator: "/").last?.lowercased().hasPrefix(".env.") == true {
+    } else if Self.isEnvName(name) {
       self = .env
-    } else if head.contains(where: CSVFile.isHeader) {
+    } else if let header = head.first(where: CSVFile.isHeader) {
+      if header.starts(with: envAssignment) || header.starts(with: yamlStart) { return nil }  // columns=id,key,value
       self = .csv
     } else if first.isEmpty || first.starts(with: envAssignment) {
       self = .env

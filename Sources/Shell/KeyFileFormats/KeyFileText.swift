@@ -16,19 +16,20 @@ package typealias NoteHandler = (_ message: String) -> Void
 package struct KeyFileText {
   private typealias Line = (number: Int, bytes: [UInt8], endsWithCRLF: Bool)
 
+  private static let remedyForEncoding =
+    "save the file as UTF-8, or convert it from its encoding, as in `iconv -f ISO-8859-1 -t UTF-8 FILE > NEW-FILE`"
+
   package let name: String
   private let input: any LineInput
-  private let warn: WarningHandler
+  private var warn: WarningHandler
   package var showNote: NoteHandler = { _ in }
   package var showPossibleMistake: WarningHandler = { _ in }
   /// If set, a gap (missing or unusable data in the file) is an error with this remedy, instead of a warning.
   private let remedyForGaps: String?
-  /// True to treat a table's column for leases or TTLs as a gap, although a correct file can have one.
-  package var needsLeaseColumns = false
   private var shownKinds: Set<String> = []  // The kinds of warnings and notes shown so far; each appears only once.
   /// Lines that ``head()`` has read.
   private var peekedLines: ArraySlice<Line> = []
-  /// The lines of ``rest(orLatin1:)`` that ended with CRLF although the first did not, counted from 1.
+  /// The lines of ``rest()`` that ended with CRLF although the first did not, counted from 1.
   private(set) var linesWithOwnCRLF: Set<Int> = []
   /// The line that the last JSON value began in.
   package private(set) var line = 1
@@ -45,8 +46,14 @@ package struct KeyFileText {
 
   var endsWithoutNewline: Bool { input.endsWithoutNewline }
 
-  /// True if the last JSON value ended in the line in which it began.
-  var isValueOnOneLine: Bool { input.lineNumber == line }
+  /// A copy for trying another format, which shows no warnings or notes.
+  var silenced: KeyFileText {
+    var copy = self
+    copy.warn = { _ in }
+    copy.showNote = { _ in }
+    copy.showPossibleMistake = { _ in }
+    return copy
+  }
 
   /// Peeks at the first lines, trimmed; nil if all are blank. For JSON, stops after one line, as a pipe may block.
   package mutating func head() async throws -> [String]? {
@@ -71,22 +78,20 @@ package struct KeyFileText {
     try await input.nextLine(prompt: "").map { (input.lineNumber, $0, input.lineEndedWithCRLF) }
   }
 
-  private mutating func nextLine(needsUTF8: Bool = true) async throws -> Line? {
+  private mutating func nextLine() async throws -> Line? {
     let next = peekedLines.isEmpty ? try await readLine() : peekedLines.popFirst()
-    if needsUTF8, let next, String(validating: next.bytes, as: UTF8.self) == nil {
-      throw flaw("is not in UTF-8", remedy: "save the file as UTF-8", line: next.number)
+    if let next, String(validating: next.bytes, as: UTF8.self) == nil {
+      throw flaw("is not in UTF-8", remedy: Self.remedyForEncoding, line: next.number)
     }
     return next
   }
 
   /// All lines that are left, each with a line feed.
-  ///
-  /// - Parameter orLatin1: true to read the text as ISO 8859-1 unless all of it is UTF-8. A mixture is refused.
-  package mutating func rest(orLatin1: Bool = false) async throws -> [UInt8] {
+  package mutating func rest() async throws -> [UInt8] {
     var text: [UInt8] = []
     var lineCount = 0
     var isWindowsFile = false
-    while let next = try await nextLine(needsUTF8: !orLatin1) {
+    while let next = try await nextLine() {
       try meter.add(text: next.bytes.count + 1)
       try meter.add(values: 1)  // A line counts as a value, because the parsers keep an entry for each.
       lineCount += 1
@@ -95,15 +100,7 @@ package struct KeyFileText {
       text += next.bytes
       text.append(UInt8(ascii: "\n"))
     }
-    guard orLatin1, String(validating: text, as: UTF8.self) == nil else { return text }
-    // Reading such a file as ISO 8859-1 would garble the lines that are in UTF-8.
-    let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-    func isUTF8(_ line: ArraySlice<UInt8>) -> Bool { String(validating: line, as: UTF8.self) != nil }
-    if lines.contains(where: { isUTF8($0) && !$0.allSatisfy(UTF8.isASCII) }) {
-      let number = lines.prefix(while: isUTF8).count + 1
-      throw flaw("is not in UTF-8, unlike other lines", remedy: "save the whole file as UTF-8", line: number)
-    }
-    return Array(String(bytes: text, encoding: .isoLatin1)!.utf8)  // Every byte is a character in this encoding.
+    return text
   }
 
   /// Passes buffered lines to `take` while they have exactly the form that `export` writes. Returns false if none has.
@@ -175,7 +172,8 @@ package struct KeyFileText {
     }
     if head.prefix(2).contains(0) {
       throw flaw(
-        "is not in UTF-8", cause: "this looks like UTF-16 without a byte order mark", remedy: "save the file as UTF-8")
+        "is not in UTF-8", cause: "this looks like UTF-32, or UTF-16 without a byte order mark",
+        remedy: Self.remedyForEncoding)
     }
   }
 
@@ -211,6 +209,15 @@ package struct KeyFileText {
     throw flaw(
       "has the invisible character \(code)\(description) at the edge of a name",
       remedy: "remove it, or type a plain space in its place; if it belongs to the key, \(remedy)", line: line)
+  }
+
+  /// Throws if unquoted text has a byte order mark, which would join the first line of another file to this line.
+  func checkNoMark(in unquoted: ArraySlice<UInt8>, line: Int) throws(ShellError) {
+    guard TextFile.containsMark(unquoted) else { return }
+    throw flaw(
+      "has a byte order mark (U+FEFF) within the line",
+      cause: "two files may have been joined, and the first has no final newline",
+      remedy: "put a line break before the mark, or remove it", line: line)
   }
 
   /// Warns about a line, once for each `kind`. `problem` completes the sentence "line N of FILE …".

@@ -24,6 +24,8 @@ struct KeyRecords {
     `jq '.kvs[] | {key, value}'` does
     """
 
+  static let remedyForCase = "write a record's fields in lower case, as key and value"
+
   static let fields = Set(
     [
       "key", "key_base64", "value", "value_base64", "lease", "ttl", "flags", "create_revision", "mod_revision",
@@ -42,6 +44,22 @@ struct KeyRecords {
   /// True for a map that would be a record if its names were in lower case.
   static func isCapitalizedRecord(_ object: Document) -> Bool {
     object.members?.count == 2 && object.members?.map { $0.name.lowercased() }.sorted() == ["key", "value"]
+  }
+
+  /// The names that lead to a list of stored keys within a map, as in the answers of APISIX's Admin API. Unlike the
+  /// items of an ordinary list, these have a revision or an index beside their key and value.
+  static func pathOfDump(in map: Document) -> [Document.Member]? {
+    func isStoredKey(_ item: Document) -> Bool {
+      guard let members = item.members, members.count > 2 else { return false }
+      let names = members.map { $0.name.lowercased() }
+      return names.contains("key") && names.contains("value")
+        && names.contains { $0.hasSuffix("revision") || $0.hasSuffix("index") }
+    }
+    for member in map.members ?? [] {
+      if member.value.items?.contains(where: isStoredKey) == true { return [member] }
+      if let path = pathOfDump(in: member.value) { return [member] + path }
+    }
+    return nil
   }
 
   /// True for a key as etcdctl prints it if its value is empty, or was not requested.
@@ -148,16 +166,15 @@ struct KeyRecords {
       text.note("has Consul flags, which are ignored because etcd cannot store them", kind: "flags", line: line)
     }
     let isConsul = flags != nil
-    let file = text  // An immutable copy for `field` to capture.
     let ttl = record["ttl"].flatMap { $0.meaning == .null || $0.string == "0" ? nil : $0 }  // Null and 0 mean none.
     func field(_ name: String, isBase64: Bool) throws(ShellError) -> Data? {
       let encoded = record[name + "_base64"].flatMap { $0.isJSONNull ? nil : $0 }
       guard let value = encoded ?? record[name] else { return nil }
       // Consul has null for an empty value.
       if value.isJSONNull { return isConsul ? Data() : nil }
-      guard encoded != nil || isBase64 else { return try value.storedValue(in: file) }
+      guard encoded != nil || isBase64 else { return try value.storedValue(&text) }
       guard let bytes = value.base64 else {
-        throw file.flaw(
+        throw text.flaw(
           "has invalid Base64 in the field \(name)\(encoded == nil ? "" : "_base64")",
           remedy: encoded == nil && !isConsul ? Self.remedyForDecodedDump : nil, line: line)
       }
@@ -166,7 +183,7 @@ struct KeyRecords {
     let lease = try self.lease(in: record, isDecimal: isBase64, text)  // etcdctl's lease IDs are decimal.
     guard let key = try field("key", isBase64: isBase64 && !isConsul), !key.isEmpty else {
       guard lease != 0, let ttl = ttl?.string.flatMap({ Int64($0) }) else {  // Without a key, it must be a lease.
-        throw text.flaw("has no key", line: line)
+        throw text.flaw("has no key", remedy: Self.isCapitalizedRecord(record) ? Self.remedyForCase : nil, line: line)
       }
       leaseTTLs[lease] = ttl
       return nil

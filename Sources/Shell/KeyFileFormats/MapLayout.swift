@@ -84,9 +84,7 @@ package struct MapLayout: Equatable {
           "has a list at \(name); lists are stored as JSON in one key, unless you pass --spread-lists", kind: "list",
           line: line)
       }
-      let becomesJSON = depth != nil && member.value.bytes == nil  // `bytes` is nil for a map or list.
-      let value = becomesJSON ? try member.value.withJSONLiterals(&text) : member.value
-      try list.add(key, value.storedValue(in: text), line: line, &text)
+      try list.add(key, member.value.storedValue(&text), line: line, &text)
     }
   }
 
@@ -153,10 +151,11 @@ package struct MapLayout: Equatable {
 
 extension Document {
   /// The value to store in etcd: a scalar as it was typed, and a map or list as JSON.
-  func storedValue(in text: KeyFileText) throws(ShellError) -> Data {
+  func storedValue(_ text: inout KeyFileText) throws(ShellError) -> Data {
     if let bytes { return Data(bytes) }
+    let document = try withJSONLiterals(&text)
     do {
-      return Data(try json().utf8)
+      return Data(try document.json().utf8)
     } catch {
       throw text.flaw(
         "has a \(items == nil ? "map" : "list") that cannot be converted to JSON", cause: error.text,
@@ -170,13 +169,15 @@ extension Document {
   }
 
   /// Gives YAML's `~` and `True` their JSON spellings. `no` and `007` stay strings, as YAML parsers disagree on them.
-  fileprivate func withJSONLiterals(_ text: inout KeyFileText) throws(ShellError) -> Document {
+  private func withJSONLiterals(_ text: inout KeyFileText) throws(ShellError) -> Document {
     switch content {
     case .text: return self
     case .list(let items): return .list(try items.map { item throws(ShellError) in try item.withJSONLiterals(&text) })
     case .map(let members):
       return .map(
-        try members.map { member throws(ShellError) in Member(member.key, try member.value.withJSONLiterals(&text)) })
+        try members.map { member throws(ShellError) in
+          Member(member.key, try member.value.withJSONLiterals(&text), at: member.place)
+        })
     case .plain(let word):
       if meaning == .null { return .null }
       if meaning == .text { return self }

@@ -22,6 +22,7 @@ enum PropertiesFile {
     while var part = lines.popFirst().map(TextFile.withoutMark)?.drop(while: isBlank) {
       // `popFirst` has advanced `startIndex`, which is now the one-based number of this line.
       let lineNumber = lines.startIndex
+      try text.checkNoMark(in: part, line: lineNumber)
       guard let first = part.first, !"#!".utf8.contains(first) else { continue }
       // Refuse a Git conflict marker, which Java's rules would silently read as a property.
       if part.starts(with: "<<<<<<< ".utf8) {
@@ -34,6 +35,7 @@ enum PropertiesFile {
       while !part.reversed().prefix(while: { $0 == backslash }).count.isMultiple(of: 2) {
         line += part.dropLast()
         part = lines.popFirst()?.drop(while: isBlank) ?? []
+        try text.checkNoMark(in: part, line: lines.startIndex)
       }
       line += part
       var keyEnd = 0

@@ -58,7 +58,8 @@ struct YAMLMistakes {
       $0.properties.isWhitespace || ",]}".unicodeScalars.contains($0)
     }
     let hasAlias = aliases.contains(ArraySlice(anchor.map { UInt8($0.value) }))
-    if endsWord == false || !hasAlias {
+    let isOnlyAnchor = value.isEmpty && document.meaning == .null
+    if endsWord == false || (isOnlyAnchor && !hasAlias) {
       throw text.flaw(
         "has a value that begins with &", cause: "YAML treats the start of the value as an anchor",
         remedy: "put the value in quotes, or remove an unused anchor", line: place.line)

@@ -134,7 +134,7 @@ package enum GlobalFlags {
     "variable", short: "v", "set a script variable; without =VALUE, copy the environment variable NAME; may be repeated"
   ).withPlaceholder("NAME=VALUE")
   package static let strict = Flag.bool(
-    "strict", "also refuse what may be correct: an unknown CSV column, or a program that never uses its node")
+    "strict", "also refuse a program that never uses its node, and at the prompt an unset $NAME in a document")
   package static let warningsAsErrors = Flag.text(
     "warnings-as-errors",
     "fail at any warning, before the action that it is about; with =all, also at a note about a possible mistake"

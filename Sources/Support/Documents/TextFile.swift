@@ -23,6 +23,10 @@ package enum TextFile {
     text.first == utf8Mark[0] && text.starts(with: utf8Mark) ? text.dropFirst(utf8Mark.count) : text
   }
 
+  package static func containsMark(_ text: ArraySlice<UInt8>) -> Bool {
+    text.indices.contains { text[$0] == utf8Mark[0] && text[$0...].starts(with: utf8Mark) }
+  }
+
   /// The first or last character of a name if it is invisible, such as a no-break space that came from a web page.
   package static func invisibleEdge(of name: some BidirectionalCollection<UInt8>) -> Unicode.Scalar? {
     guard let first = name.first, let last = name.last, min(first, last) < 0x20 || max(first, last) >= 0x7f else {

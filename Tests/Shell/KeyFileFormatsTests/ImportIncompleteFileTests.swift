@@ -55,15 +55,6 @@ struct ImportIncompleteFileTests {
     #expect(warned.keys.contains("/n=1") == !text.isEmpty)
   }
 
-  @Test("Only strict mode refuses a column for TTLs")
-  func ttlColumn() async throws {
-    let line = "import \(try file("a.csv", "key,value,ttl\n/n,1,60\n"))"
-    #expect(try await Aftermath(":set strict on\n" + line).keys == Aftermath.untouched)
-    let warned = try await Aftermath(line)
-    #expect(warned.errors.hasPrefix("warning: ") && warned.keys.hasSuffix("/n=1"))
-    #expect(try await Aftermath(":set strict on\n\(line) --allow-incomplete") == warned)
-  }
-
   @Test("An export that fails in a pipe cannot be imported", arguments: [ExportFormat.ndjson, .json, .yaml])
   func cutExport(format: ExportFormat) async throws {
     let etcd = try EtcdNode.boot()

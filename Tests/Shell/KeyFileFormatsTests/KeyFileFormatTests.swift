@@ -78,16 +78,15 @@ struct KeyFileFormatTests {
   @Test(
     "What is assumed or left out is named",
     arguments: [
-      ("a.yaml", "a: [1.10, 007, b, {c: true}]", #"[1.10,"007","b",{"c":true}]"#, "lists are stored as JSON"),
+      ("a.yaml", "a: [1.10, '007', b, {c: true}]", #"[1.10,"007","b",{"c":true}]"#, "lists are stored as JSON"),
       ("a.yaml", "a: ~", "~", "stored as the text ~"),
       ("a.env", "a=1\na=2", "2", "the last value is used"),
       ("a.env", "a=${HOME}", "${HOME}", "without expanding"), ("a.env", #"a="C:\new""#, "C:\new", "read as an escape"),
       ("a.csv", "Settings\nkey,value\na,1", "1", "is above the header"),
-      ("a.csv", "key,value,ttl\na,1,30", "1", "unknown column"),
+      ("a.csv", "key,value,note\na,1,30", "1", "unknown column"),
       ("a.csv", "key,value\na, 1", " 1", "spaces around a value"),
       ("a", #"{"key":"a","value":{"b": 1},"owner":"c"}"#, #"{"b":1}"#, "unknown field"),
       ("a", #"[{"key":"a","flags":7,"value":"MQ=="}]"#, "1", "Consul flags"),
-      ("a.env", "a=`b c`", "b c", "not run as a command"),
       ("a.env", "a=1 b=2", "1 b=2", "has two assignments"), ("a.env", #"a=b\:c"#, #"b\:c"#, "--format properties"),
       ("a.json", #"{"key":"a","value":"b"}"#, "b", "with these names, pass --format json"),
       ("a.properties", "a='b'", "'b'", "the quotes will be stored too"),
@@ -183,16 +182,12 @@ struct KeyFileFormatTests {
     #expect(result.keys == keys && result.warnings == "", "\(result)")
   }
 
-  @Test("Only properties are read as ISO 8859-1, and only if they aren't UTF-8")
-  func latin1() async throws {
+  @Test("No format is read as ISO 8859-1", arguments: ["a.properties", "a.env"])
+  func latin1(name: String) async throws {
     let text = "# Größe\ncity=Köln\n"
+    #expect(try await imported(text.utf8, named: name).keys == ["city": "Köln"])
     let latin1 = text.unicodeScalars.map { UInt8($0.value) }
-    for bytes in [latin1, Array(text.utf8)] {
-      #expect(try await imported(bytes, named: "a.properties").keys == ["city": "Köln"])
-    }
-    #expect(try await imported(latin1, named: "a.env").error == "line 1 of FILE is not in UTF-8")
-    let mixed = try await imported(Array("a=café\n".utf8) + latin1, named: "a.properties")
-    #expect(mixed.error == "line 2 of FILE is not in UTF-8, unlike other lines")
+    #expect(try await imported(latin1, named: name).error == "line 1 of FILE is not in UTF-8")
   }
 
   @Test("Properties are read as Java reads them")

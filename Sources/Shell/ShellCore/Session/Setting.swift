@@ -26,7 +26,7 @@ package struct Setting: Sendable {
         settings.staysReadOnly = value == "on"
       }),
     onOff("keep-going", "continue scripts after an error", \.keepsGoing),
-    onOff("strict", "also refuse input that may be correct, such as an unknown CSV column, like --strict", \.isStrict),
+    onOff("strict", "also refuse an unset $NAME in a document at the prompt, like --strict", \.isStrict),
     onOff("patterns", "in scripts, expand unquoted wildcards in key names, as at the prompt", \.expandsPatterns),
     onOff("frames", "in scripts, print a line of JSON with the status after each command", \.showsFrames),
     Setting(
