@@ -21,6 +21,7 @@ struct EmbeddedBoot {
     do {
       var node = try await boot(start)
       node.monitor = ports.monitor
+      node.privacyFailure = ports.privacyFailure
       node.clientFiles = ports.clientFiles
       node.warnings = ports.warnings.map { Warning($0) }
       if let note = ports.note { node.warnings.append(Warning(note).asNote) }
@@ -62,6 +63,7 @@ struct EmbeddedBoot {
       return try startGrowingNode(configuration)
     case .copy(let source, let folder, let count):
       if let options = source.replay { return try await replay(options, onto: source, in: folder, nodeCount: count) }
+      if !source.salvages { try Self.rejectOutdatedDatabase(source.path) }
       let backup: Backup
       do throws(EtcdError) {
         backup = try Backup(source.path, on: source.disk, salvages: source.salvages)
@@ -182,6 +184,13 @@ struct EmbeddedBoot {
       return ClusterPorts(urls: open.urls, setReading: open.setReading) { await open.close(within: $0) }
     }
     return configuration
+  }
+
+  private static func rejectOutdatedDatabase(_ file: String) throws(EtcdError) {
+    guard let directory = Backup.directoryWithNewerWAL(than: PosixDisk.resolvingSymlinks(file)) else { return }
+    throw EtcdError(
+      .invalidArgument, "\(file) lacks the latest writes", cause: "the WAL in \(directory) has newer entries",
+      remedy: "specify \(directory) instead; to read the file alone, copy it out of the data directory first")
   }
 
   /// Throws if the path is the `member` subdirectory of a data directory, where a node would start without the keys.

@@ -17,6 +17,8 @@ public final class EmbeddedPorts: Sendable {
   public let monitor: CallMonitor?
   /// The settings that all nodes share.
   public let nodeConfiguration: NodeConfiguration
+  /// Set if a port that nobody has asked for serves every user of the machine, because the system can't tell them apart.
+  public let privacyFailure: EtcdError?
   private let requestedURLs: [String]
   private let settings: EmbeddedSettings
   private let tls: EmbeddedTLS?
@@ -24,7 +26,7 @@ public final class EmbeddedPorts: Sendable {
   private let isSeeding: Atomic<Bool>
   private let state = Mutex(State())
 
-  /// - Parameter hasPrivateData: true for a data directory or a backup. A port that no address asks for is then private.
+  /// - Parameter hasPrivateData: true for a data directory or a backup. It is refused in case of a ``privacyFailure``.
   public init(_ options: EmbeddedOptions, isCluster: Bool = false, hasPrivateData: Bool = false) throws(EtcdError) {
     let fileSettings = try options.configFile.map { path throws(EtcdError) in
       try EmbeddedSettings(file: path, isCluster: isCluster)
@@ -40,7 +42,9 @@ public final class EmbeddedPorts: Sendable {
     var addresses = options.addresses.isEmpty ? self.settings.listenURLs : options.addresses
     let isPortUnasked = addresses.isEmpty && options.needsPort
     if isPortUnasked { addresses = ["0"] }
-    portGuard = isPortUnasked && hasPrivateData ? try PrivatePortGuard(report: options.reportRefusal) : nil
+    portGuard = isPortUnasked ? PrivatePortGuard(report: options.reportRefusal) : nil
+    privacyFailure = isPortUnasked && portGuard == nil ? PrivatePortGuard.unsupported : nil
+    if hasPrivateData, let privacyFailure { throw privacyFailure }
     let hosts = addresses.compactMap { try? EtcdURL(Self.url(from: $0, tls: nil)).host }.filter { !$0.isEmpty }
     let tls = self.settings.usesTLS ? try EmbeddedTLS(self.settings, hosts: hosts) : nil
     self.tls = tls

@@ -3,21 +3,22 @@ import NIOCore
 import Platform
 import Synchronization
 
-/// Admits only the user who started etch, and root. Without it, a port on the loopback address would show the data in
-/// a private file to every user of the machine.
+/// Admits only the user who started etch, and root. Without it, a port on the loopback address would show the keys to
+/// every user of the machine.
 final class PrivatePortGuard: Sendable {
   private let report: @Sendable (EtcdError) -> Void
   private let hasReported = Atomic(false)
 
+  static let unsupported = EtcdError(
+    .invalidArgument, "cannot keep the embedded node's port private",
+    cause: "this system doesn't tell which user connects, so every user of the machine could read and change the keys",
+    remedy: "to open the port anyway, add `--listen 0`")
+
+  /// Nil if the system can't tell which user connects.
+  ///
   /// - Parameter report: called for the first client of another user.
-  init(report: @escaping @Sendable (EtcdError) -> Void) throws(EtcdError) {
-    guard SocketOwner.isSupported else {
-      throw EtcdError(
-        .invalidArgument, "cannot keep the embedded node's port private",
-        cause:
-          "this system doesn't tell which user connects, so every user of the machine could read and change the keys",
-        remedy: "to open the port anyway, add `--listen 0`")
-    }
+  init?(report: @escaping @Sendable (EtcdError) -> Void) {
+    guard SocketOwner.isSupported else { return nil }
     self.report = report
   }
 
@@ -33,7 +34,7 @@ final class PrivatePortGuard: Sendable {
       report(
         EtcdError(
           .permissionDenied, "refused a connection from the user with uid \(user)",
-          cause: "the port of a data directory or backup serves only the user who started etch, and root",
+          cause: "without --listen, the port serves only the user who started etch, and root",
           remedy: "to serve every user of this machine, add `--listen 0`"))
     }
     return false

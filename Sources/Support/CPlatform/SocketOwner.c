@@ -10,6 +10,9 @@
 #include <linux/sock_diag.h>
 #include <netinet/tcp.h>
 
+// The same in every network namespace.
+#define LOOPBACK_INDEX 1
+
 static void copy_address(const struct sockaddr *address, __be32 *host, __be16 *port) {
   if (address->sa_family == AF_INET) {
     const struct sockaddr_in *ipv4 = (const struct sockaddr_in *)address;
@@ -31,6 +34,7 @@ bool etch_socket_owner(const struct sockaddr *client, const struct sockaddr *ser
       .header = {.nlmsg_len = sizeof request, .nlmsg_type = SOCK_DIAG_BY_FAMILY, .nlmsg_flags = NLM_F_REQUEST},
       .query = {.sdiag_family = client->sa_family,
                 .sdiag_protocol = IPPROTO_TCP,
+                .id.idiag_if = LOOPBACK_INDEX,  // Also finds a client that is not bound to any device.
                 .id.idiag_cookie = {INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE}},
   };
   copy_address(client, request.query.id.idiag_src, &request.query.id.idiag_sport);

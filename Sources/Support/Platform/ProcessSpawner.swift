@@ -19,6 +19,8 @@ public struct ProcessSpawner {
   /// The signals that get their default action even if this process ignores them. Programs expect SIGPIPE to end them
   /// when their reader has gone.
   public var restoredSignals = [SIGPIPE]
+  /// The signals that the program doesn't receive, unless it unblocks them.
+  public var blockedSignals: [Int32] = []
   /// The program's variables as `NAME=VALUE`; nil for this process's environment.
   public var environment: [String]?
   public var startsSession = false
@@ -74,10 +76,12 @@ public struct ProcessSpawner {
     if startsSession { flags |= sessionFlag }
     posix_spawnattr_setflags(&attributes, Int16(flags))
 
-    // Clear the signal mask. The program would otherwise inherit the blocked signals of the calling pool thread.
+    // Always set the signal mask. The program would otherwise inherit the blocked signals of the calling pool thread.
     var signals = sigset_t()
     sigemptyset(&signals)
+    for number in blockedSignals { sigaddset(&signals, number) }
     posix_spawnattr_setsigmask(&attributes, &signals)
+    sigemptyset(&signals)
     for number in restoredSignals { sigaddset(&signals, number) }
     posix_spawnattr_setsigdefault(&attributes, &signals)
 

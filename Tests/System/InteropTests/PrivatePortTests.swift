@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 
 @Suite(
-  "A port that etch opens for stored data serves only its owner", .needsRoot, .needsProgram("setpriv"),
+  "A port that etch opens unasked serves only its owner", .needsRoot, .needsProgram("setpriv"),
   .needsProgram("curl"), .timeLimit(.minutes(3)))
 struct PrivatePortTests {
   private static let asOther = "setpriv --reuid 65534 --regid 65534 --clear-groups"
@@ -23,7 +23,9 @@ struct PrivatePortTests {
 
   @Test(
     "Another user is refused, with one error",
-    arguments: ["--from-snapshot b.db", "--data-dir d", "--from-snapshot b.db --nodes 1"])
+    arguments: [
+      "--from-snapshot b.db", "--data-dir d", "--from-snapshot b.db --nodes 1", "-c 'import b.db'", "--nodes 3",
+    ])
   func otherUser(flags: String) async throws {
     let output = try await run("for _ in 1 2; do \(Self.asOther) \(Self.read); done; echo end", with: flags)
     #expect(output.text == "end\n", "\(output)")
@@ -31,11 +33,28 @@ struct PrivatePortTests {
   }
 
   @Test(
-    "--listen 0 and an empty node in memory serve every user",
-    arguments: ["--from-snapshot b.db --listen 0", "-c 'put a secret'"])
+    "--listen 0 serves every user",
+    arguments: ["--from-snapshot b.db --listen 0", "-c 'put a secret' --listen 0"])
   func openPort(flags: String) async throws {
     let output = try await run("\(Self.asOther) \(Self.read)", with: flags)
     #expect(output.text.contains(Self.storedValue), "\(output)")
+  }
+
+  @Test("A client that is bound to the loopback device is served")
+  func boundClient() async throws {
+    let output = try await run("\(Self.read) --interface lo")
+    #expect(output.text.contains(Self.storedValue), "\(output)")
+  }
+
+  @Test("Where all users look alike, only stored data is refused", .needsUserNamespaces)
+  func userNamespace() async throws {
+    let output = try await folder.bash(
+      """
+      etch --nodes 1 -c 'put a secret' -c 'snapshot save b.db' >/dev/null 2>&1
+      try() { unshare -U etch "$@" -- echo ran 2>&1 | grep -o '^ran\\|port private'; }
+      try --from-snapshot b.db; try -c 'import b.db'; try -c 'import b.db' --listen 0; try -c 'put a 1'
+      """)
+    #expect(output.text == "port private\nport private\nran\nran\n", "\(output)")
   }
 
   @Test("Another user can't write by closing the connection before etch has accepted it")

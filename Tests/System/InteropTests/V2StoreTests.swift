@@ -32,7 +32,7 @@ struct V2StoreTests {
       inSnapshot.status == 1 && inSnapshot.errorText.contains("detected custom content in v2store"), "\(inSnapshot)")
   }
 
-  @Test("A v2 command for keys says if it bypasses a real v2 store", .needsEtcd35, arguments: [false, true])
+  @Test("Beside a real v2 store, a v2 write fails and a read has a note", .needsEtcd35, arguments: [false, true])
   func note(hasV2Store: Bool) async throws {
     let etcd = try await RealEtcd.start(.v35, .init(arguments: ["--enable-v2=\(hasV2Store)"]))
     func run(_ words: String..., api: String = "2") async throws -> Program.Output {
@@ -40,10 +40,14 @@ struct V2StoreTests {
         try #require(RealEtcd.program("etcdctl", .etch)), ["--endpoints", etcd.clientURL] + words,
         environment: ["ETCDCTL_API": api])
     }
-    for output in [try await run("set", "/a", "new"), try await run("get", "/a")] {
-      #expect(output.status == 0 && output.text == "new\n", "\(output)")
-      #expect(output.errorText.contains("note: this server has a separate v2 store") == hasV2Store, "\(output)")
-    }
+    _ = try await run("put", "/a", "old", api: "3")
+    let write = try await run("set", "/a", "new")
+    #expect((write.status != 0 && write.errorText.contains("separate v2 store")) == hasV2Store, "\(write)")
+    let read = try await run("get", "/a")
+    #expect(read.status == 0 && read.text == (hasV2Store ? "old\n" : "new\n"), "\(read)")
+    #expect(read.errorText.contains("note: this server has a separate v2 store") == hasV2Store, "\(read)")
+    let repair = try await Program.run(Program.etch, ["--endpoints", etcd.clientURL, "set", "/a", "v3"])
+    #expect(repair.text == "v3\n", "\(repair)")
     #expect(try await run("member", "list").errorText.isEmpty)
     #expect(try await run("get", "/a", api: "3").errorText.isEmpty)
   }

@@ -20,16 +20,37 @@ extension CommandTable {
 }
 
 extension Session {
-  /// Tells the user if a v2 command for keys has run on a server that has a real v2 store, which the command bypassed.
+  /// Throws if a v2 command would write keys beside a real v2 store, whose clients would still read the old values.
+  func refuseWriteBesideV2Store(by words: [Word]) async throws {
+    guard let (command, remote) = v2KeyCommand(in: words), command.effects.writes else { return }
+    try await remote.connect()
+    guard await remote.servesV2Store(within: connection.commandTimeout) else { return }
+    throw ShellError(
+      "\(command.name) was not run, because this server has a separate v2 store",
+      cause: "etch would change the v3 keys, which v2 clients don't see",
+      remedy: "\(Self.remedyForV2Store); to change the v3 keys, use `etch \(command.name)`",
+      status: ExitStatus.unsupported)
+  }
+
+  /// Tells the user if a v2 command has read keys on a server that has a real v2 store, which the command bypassed.
   func noteSeparateV2Store(after words: [Word]) async {
-    guard program == .etcdctl, !connection.followsEtcdctl,
-      table.command(namedIn: words, globals: table.commonFlags)?.usesKeys == true,
-      await (etcd.unwrapped as? RemoteEtcd)?.servesV2Store(within: .milliseconds(500)) == true
+    guard let (command, remote) = v2KeyCommand(in: words), !command.effects.writes,
+      await remote.servesV2Store(within: .milliseconds(500))
     else { return }
     note(
       Warning(
         "this server has a separate v2 store, but this command used the v3 keys, which v2 clients don't see",
-        remedy: "to use the v2 store, run etcd's own etcdctl 3.4 or 3.5"))
+        remedy: Self.remedyForV2Store))
+  }
+
+  private static let remedyForV2Store = "to use the v2 store, run etcd's own etcdctl 3.4 or 3.5"
+
+  private func v2KeyCommand(in words: [Word]) -> (Command, RemoteEtcd)? {
+    guard program == .etcdctl, !connection.followsEtcdctl,
+      let command = table.command(namedIn: words, globals: table.commonFlags), command.usesKeys,
+      let remote = etcd.unwrapped as? RemoteEtcd
+    else { return nil }
+    return (command, remote)
   }
 }
 

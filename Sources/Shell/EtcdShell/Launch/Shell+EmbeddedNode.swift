@@ -40,6 +40,7 @@ extension Shell {
     var node = Session.Node(
       etcd: local.etcd, name: name, kind: launch.usesDefaultMemoryNode ? .memoryByDefault : start.nodeKind)
     node.warnings = local.warnings
+    node.privacyFailure = local.privacyFailure
     node.clientFiles = local.clientFiles
     node.seedDidRun = local.seedDidRun
     node.lab = local.lab

@@ -167,6 +167,11 @@ public struct Shell: Sendable {
 
   private func runOneShot(_ words: [Word], _ session: Session) async -> Int32 {
     session.recordReadOnlyContexts(among: (try? session.contexts().known) ?? [:])
+    do {
+      try await session.refuseWriteBesideV2Store(by: words)
+    } catch {
+      return await session.end(after: session.report(error))
+    }
     let status = await session.runSingleCommand(words, showing: session.show)
     await session.noteSeparateV2Store(after: words)
     return await session.end(after: status)
@@ -184,6 +189,7 @@ public struct Shell: Sendable {
     ) { connection in try connection.open(console) }
     session.changeVariables { $0 = launch.variables }
     session.script.nodeDoubt = launch.nodeDoubt
+    session.script[\.isOutputCaptured] = launch.isOutputCaptured
     return session
   }
 

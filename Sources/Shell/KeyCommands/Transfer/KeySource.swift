@@ -56,6 +56,7 @@ extension Invocation {
     }
     do {
       try refuse(KeyFileFlags.mapFlags + Flag.list(KeyFileFlags.format), for: name)
+      if !isDiff, let failure = session.node.privacyFailure { throw failure }
       try await body(.store(ReadOnlyEtcd(etcd), name: path))
       await etcd.close()
     } catch {

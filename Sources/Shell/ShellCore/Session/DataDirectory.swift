@@ -1,5 +1,6 @@
 import DiskIO
 import Essentials
+import ShellInput
 
 /// The directory of `--data-dir`. Tracks whether it is new, since a mistyped path silently gives an empty node.
 package struct DataDirectory: Sendable {
@@ -23,12 +24,10 @@ package struct DataDirectory: Sendable {
 
   /// True if the node was created after `file` was last modified, so that the file can't be a backup of this node.
   func isNewer(than file: String) -> Bool {
-    func modified(_ path: String) -> Date? {
-      let target = URL(filePath: path).resolvingSymlinksInPath().path
-      return (try? FileManager.default.attributesOfItem(atPath: target))?[.modificationDate] as? Date
+    guard let written = modificationDate(of: file) else { return false }
+    guard let created = Self.firstEntries.compactMap({ modificationDate(of: "\(path)/\($0)") }).first else {
+      return true
     }
-    guard let written = modified(file) else { return false }
-    guard let created = Self.firstEntries.compactMap({ modified("\(path)/\($0)") }).first else { return true }
     return written < created
   }
 }

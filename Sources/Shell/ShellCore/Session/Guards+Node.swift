@@ -18,7 +18,7 @@ extension Guards {
   }
 
   /// Warns or throws if a backup or health check is about to run on a node that is new or temporary.
-  func checkNodeHasData(for parsed: CommandTable.Parsed) async throws(ShellError) {
+  func checkNodeHasData(for parsed: CommandTable.Parsed) async throws {
     let node = session.node
     // A health check at the prompt needs no warning, because the prompt shows which node is in use.
     let isCheckedByPerson = parsed.effects.contains(.judgesHealth) && session.mode == .prompt
@@ -26,9 +26,28 @@ extension Guards {
       session.console.writeErrorLine("note: this checks only the temporary copy, not the cluster that it came from")
     } else if let directory = node.dataDirectory, !parsed.effects.contains(.judgesHealth) {
       try await check(directory, for: parsed)
-    } else if node.kind == .memoryByDefault, !session.script.hasWritten, !isCheckedByPerson {
-      try checkDefaultNode(for: parsed)
+    } else if node.kind == .memoryByDefault {
+      if !session.script.hasWritten, !isCheckedByPerson { try checkDefaultNode(for: parsed) }
+      try await checkOlderFiles(replacedBy: parsed)
     }
+  }
+
+  /// A file that is older than the in-memory node may be the last backup of the cluster that the user meant.
+  private func checkOlderFiles(replacedBy parsed: CommandTable.Parsed) async throws {
+    let older = parsed.replacedFiles(session.variables).first { file in
+      hasContent(file) && !PeekedFile.isDirectory(file)
+        && modificationDate(of: file).map { $0 < session.script.startDate } == true
+    }
+    guard let older else { return }
+    guard session.isTypedAtPrompt else {
+      throw ShellError.badArguments(
+        "\(parsed.command.name) would replace \(older) with the keys of a temporary in-memory node",
+        cause: "no cluster was specified, and the file is older than this run",
+        remedy: "pass --endpoints or --context to select a cluster; if you mean the in-memory node, pass `--nodes 1`")
+    }
+    let invocation = Invocation(
+      parsed, session: session, viewpoint: viewpoint, console: session.console, etcd: session.etcd)
+    try await invocation.confirm("replace \(older) with the keys of this in-memory node?")
   }
 
   private func checkDefaultNode(for parsed: CommandTable.Parsed) throws(ShellError) {

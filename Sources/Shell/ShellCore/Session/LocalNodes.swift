@@ -58,6 +58,8 @@ public struct LocalNodes: Sendable {
     package var warnings: [Warning] = []
     /// True if the configuration file has settings that only a real server can use.
     package var hasFileOfRealServer = false
+    /// Set if a port that nobody has asked for serves every user of the machine.
+    package var privacyFailure: EtcdError?
     /// The TLS files that other clients need, by the name of etcdctl's flag.
     package var clientFiles: [String: String] = [:]
     /// Called after the setup script has succeeded, so that the node can report that it is ready.

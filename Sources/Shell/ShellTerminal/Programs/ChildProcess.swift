@@ -81,24 +81,26 @@ package final class ChildProcess: Sendable {
     Termination.watch(SIGTERM, SIGHUP)
     // Stop ignoring SIGCHLD, because the system would otherwise discard the program's status.
     if Termination.isIgnored(SIGCHLD) { signal(SIGCHLD, SIG_DFL) }
+    // A random tag of fixed length in the environment lets `ProcessTree` recognise the program's descendants.
+    let tag = String(UInt64.random(in: (1 << 63)...UInt64.max), radix: 36)
+    let needsGuard = owner.guardsPrograms && policy != .programOnly && owner.holdsLock()
+    var programGuard: ProgramGuard?
     let output: Pipe?
     let supervisor: ThreadPool
     do throws(ShellError) {
       do { supervisor = try ThreadPool.reserveThread() } catch { throw ShellError("cannot run \(words[0]): \(error)") }
+      if needsGuard { programGuard = try ProgramGuard(for: words[0], tag: tag) }
       output = console == nil ? nil : try Pipe(for: words[0])
     } catch {
+      programGuard?.dismiss()
       if let descriptor { close(descriptor) }
       if case .pipe(let end) = input { close(end) }
       throw error
     }
     var input = input
     if output != nil, case .own = input { input = .nothing }
-    // A random tag of fixed length in the environment lets `ProcessTree` recognise the program's descendants.
-    let tag = String(UInt64.random(in: (1 << 63)...UInt64.max), radix: 36)
     let outerTags = getenv(ProcessTree.tagVariable).map { String(cString: $0) + "," } ?? ""  // From an enclosing etch.
     let environment = environment(adding: variables + [(ProcessTree.tagVariable, outerTags + tag)])
-    let needsGuard = owner.guardsPrograms && policy != .programOnly && owner.holdsLock()
-    let programGuard = needsGuard ? ProgramGuard(tag: tag) : nil
     do {
       let child = try running.withLock { running throws(ShellError) in
         SignalWitness.start()

@@ -1,10 +1,12 @@
 import Platform
+import ShellLanguage
 import Synchronization
 
 /// Kills a program that runs under an etcd lock if etch dies, so that it can't run beside the lock's next holder.
 ///
 /// The guard is an idle `sh` that reads a pipe from etch. Only if that pipe closes does it turn into another etch, which
-/// finds and kills the program's processes. Linux's parent-death signal would reach only the program itself.
+/// finds and kills the program's processes. Linux's parent-death signal would reach only the program itself. Without
+/// `sh`, that etch waits from the start, which takes more memory, and which `pkill etch` would end too.
 package struct ProgramGuard: Sendable {
   /// Holds the program's tag and PID in the etch that a guard turns into.
   private static let variable = "ETCH_ORPHANED_PROGRAM"
@@ -22,30 +24,42 @@ package struct ProgramGuard: Sendable {
     else {
       return isEnabled.store(true, ordering: .relaxed)
     }
+    // This waits until etch has ended, unless `sh` has done so already.
+    let input = SystemCalls.rest(of: STDIN_FILENO, stoppingBeyond: .small) ?? []
+    let ids = fields.dropFirst() + String(decoding: input, as: UTF8.self).split(separator: "\n")
     let console = Console(sink: FileSink())
     let owner = ChildProcess.Owner(console: console) { message in
       console.writeAtOnce("etch has ended while it held a lock: \(message)\n")
     } holdsLock: {
       false
     }
-    let tree = ProcessTree(root: nil, tag: String(tag), members: Set(fields.dropFirst().compactMap { pid_t($0) }))
+    let tree = ProcessTree(root: nil, tag: String(tag), members: Set(ids.compactMap { pid_t($0) }))
     ProcessStopper(tree, owner: owner).killNow()
     exit(0)
   }
 
-  /// Starts the guard, before the program with this tag. Nil if that is impossible, as without `sh`.
-  init?(tag: String) {
-    guard Self.isEnabled.load(ordering: .relaxed), let executable = ProcessTable.ownExecutable,
-      let pipe = try? ChildProcess.Pipe(for: "sh")
-    else { return nil }
+  /// Starts the guard, before the program with this tag. Nil in an executable that has no guards.
+  init?(for program: String, tag: String) throws(ShellError) {
+    guard Self.isEnabled.load(ordering: .relaxed) else { return nil }
+    let executable = ProcessTable.ownExecutable ?? CommandLine.arguments[0]
+    let pipe = try ChildProcess.Pipe(for: program)
     var spawner = ProcessSpawner()
     spawner.redirections = [(STDIN_FILENO, .descriptor(pipe.read)), (STDOUT_FILENO, .emptyInput)]
-    guard let id = try? spawner.spawn(["/bin/sh", "-c", Self.script, executable, tag]) else {
+    do {
+      if let shell = try? spawner.spawn(["/bin/sh", "-c", Self.script, executable, tag]) {
+        id = shell
+      } else {
+        spawner.environment = ChildProcess.environment(adding: [(Self.variable, tag)])
+        spawner.blockedSignals = [SIGINT, SIGTERM, SIGHUP, SIGQUIT]  // Like the trap in the script.
+        id = try spawner.spawn([executable])
+      }
+    } catch {
       close(pipe.read)
       close(pipe.write)
-      return nil
+      throw ShellError(
+        "cannot run \(program) under a lock",
+        cause: "the process that stops it if etch dies could not be started: \(error.reason)")
     }
-    self.id = id
     self.pipe = pipe
   }
 

@@ -3,8 +3,8 @@
 
 start n1
 etcdctl put early copied
-await copied etch --from-snapshot n1/member/snap/db get early
-cp n1/member/snap/db copy.db
+read_copy() { cp n1/member/snap/db copy.db && etch --from-snapshot copy.db get early; }
+await copied read_copy
 etcdctl put late logged
 crash n1
 # On a slow machine, another checkpoint may have followed.
@@ -16,7 +16,12 @@ sed -n 's/^ *run: *//p' <<<"$output" >steps
 bash -e steps
 expect logged etch --data-dir complete get late
 
+refuse 'n1 has newer entries' etch --from-snapshot n1/member/snap/db get late
+refuse 'n1 has newer entries' etch --nodes 1 import n1/member/snap/db
+expect logged etch --from-snapshot n1 get late
+
 # The file alone
+expect copied etch --salvage --from-snapshot n1/member/snap/db get early
 etch snapshot restore copy.db --skip-hash-check --data-dir alone
 expect copied etch --data-dir alone get early
 etcdutl snapshot restore n1/member/snap/db --skip-hash-check --data-dir as-in-etcd
