@@ -1,8 +1,10 @@
 import EtcdAPI
 import EtcdClient
 import EtcdServer
+import Foundation
 import Keyspace
 import SwiftProtobuf
+import Synchronization
 import TestSupport
 import Testing
 
@@ -97,6 +99,32 @@ struct LockLossTests {
       { sh -c 'echo $$ > pid; exec etch --nodes 1 "$@"' sh \(arguments); } 2>&1 | grep -o 'started\\|killed sleep'
       """)
     #expect(output.text == "started\nkilled sleep\n", "\(output)")
+  }
+
+  #if os(Linux)
+    @Test("A program under a lock is killed with etch even without /bin/sh", .needsUserNamespaces)
+    func killedWithoutShell() async throws {
+      let output = try await runInShell(
+        """
+        echo 'sleep 600 & echo started; kill -9 $PPID; wait' > job; cp "$(command -v bash)" shell
+        unshare -Urm ./shell -c 'mount --bind /dev/null /bin/sh && exec etch --nodes 1 lock /l -- ./shell job' 2>&1 |
+          grep -o 'started\\|killed sleep'
+        """)
+      #expect(output.text == "started\nkilled sleep\n", "\(output)")
+    }
+  #endif
+
+  @Test("A lock outlasts an outage at the end of its program")
+  func outageAtEnd() async throws {
+    let folder = TemporaryFolder()
+    let failureCount = Mutex(0)
+    let etcd = FarEtcd(try EtcdNode.boot()) { request, _ in
+      guard request is RangeRequest, access(folder.file("done"), F_OK) == 0 else { return }
+      let count = failureCount.withLock { exchange(&$0, with: $0 + 1) }
+      if count < 3 { throw EtcdError(.unavailable, "connection refused") }
+    }
+    try await CapturedSession(etcd).run("lock /l --ttl 600 -- touch \(folder.file("done"))")
+    #expect(failureCount.withLock { $0 } > 3)
   }
 
   @Test("A background program survives a script that releases its lock and ends")

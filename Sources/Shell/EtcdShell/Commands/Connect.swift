@@ -25,7 +25,7 @@ extension Command {
       to that node only. Use `connect all` to return to the whole cluster. See `help fault-lab` for an example.
 
       Your credentials are not sent if you leave the cluster that they were given for, or switch from TLS to an
-      unencrypted endpoint. Pass --user to log in anyway.
+      unencrypted endpoint. Pass --user to log in anyway. They are sent again when you return to their endpoints.
       """,
     examples: ["connect 10.0.0.1:2379,10.0.0.2:2379"], effects: .connects, place: .session,
     options: ConnectOptions.self
@@ -55,6 +55,7 @@ extension Command {
     await invocation.protectCredentialsFromOtherCluster(&connection)
     connection = try await connection.withHostAccess(reportingTo: invocation.session.console)
     if !invocation.isGiven(GlobalFlags.local) { invocation.protectCredentialsFromPlaintext(&connection) }
+    invocation.restoreCredentials(of: &connection)
     try await invocation.session.connect(by: try await connection.completed(in: invocation.session))
     invocation.console.writeErrorLine("connected to \(invocation.session.node.name)")
   }
@@ -135,7 +136,23 @@ extension Invocation {
     dropCredentials(of: &connection, because: "\(endpoint) does not use TLS")
   }
 
+  /// Logs in again if the session returns to the endpoints at which it last used some credentials.
+  fileprivate func restoreCredentials(of connection: inout Connection) {
+    guard !connection.hasCredentials, !isGiven(GlobalFlags.password), !connection.endpoints.isEmpty else { return }
+    let index = connection.withheld.lastIndex { earlier in
+      earlier.sshHost == connection.sshHost
+        && Session.addresses(connection.endpoints).isSubset(of: Session.addresses(earlier.endpoints))
+        && connection.plaintextEndpoint(after: earlier) == nil
+    }
+    guard let index else { return }
+    let earlier = connection.withheld.remove(at: index)
+    connection.restoreCredentials(of: earlier)
+  }
+
   private func dropCredentials(of connection: inout Connection, because reason: String) {
+    var earlier = session.connection
+    earlier.withheld = []
+    connection.withheld.append(earlier)
     connection.dropCredentials()
     console.writeErrorLine(Connection.credentialsAreWithheld(because: reason))
   }

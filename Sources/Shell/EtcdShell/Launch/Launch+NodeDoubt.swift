@@ -124,6 +124,8 @@ extension Launch {
     let message: String
     /// Without its SSH host, even a named endpoint such as 127.0.0.1:2379 is another server.
     var isForSSH = false
+    /// The endpoints that the variable names.
+    var endpoints: [String] = []
   }
 
   private func ignoredClusterVariables(in environment: [String: String]) -> [IgnoredVariable] {
@@ -150,7 +152,10 @@ extension Launch {
 
   private func refusal(forIgnored variables: [IgnoredVariable]) -> ShellError? {
     guard clusterFlags.isEmpty, followUp == nil, !opensPrompt, !onlyChecks else { return nil }
-    let harmful = variables.first { !hasNamedCluster || $0.isForSSH }
+    func namesDefault(_ variable: IgnoredVariable) -> Bool {
+      node == .remote && Session.addresses(variable.endpoints) == Session.addresses(Connection.defaultEndpoints)
+    }
+    let harmful = variables.first { (!hasNamedCluster && !namesDefault($0)) || $0.isForSSH }
     return harmful.map { .badArguments($0.message, remedy: "unset the variable if it is not meant for etch") }
   }
 

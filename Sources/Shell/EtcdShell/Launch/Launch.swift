@@ -382,7 +382,7 @@ struct Launch: Sendable {
         let isKnown = ["ETCDCTL_API", "ETCDCTL_WATCH_KEY", "ETCDCTL_WATCH_RANGE_END"].contains(variable)
         let isReadAsV2 = isVersion2 && V2GlobalFlags.successor(ofVariable: variable) != nil
         let isForHost = program == .etch && GlobalFlags.host.contains { $0.variable == variable }  // See `checkNode`.
-        if !isKnown, !isReadAsV2, !isForHost { warnOfUnknownVariable(variable) }
+        if !isKnown, !isReadAsV2, !isForHost { warnOfUnknownVariable(variable, holding: environment[variable] ?? "") }
         continue
       }
       try flags.set(flag, toVariable: variable, in: environment)
@@ -390,7 +390,7 @@ struct Launch: Sendable {
     return flags
   }
 
-  private mutating func warnOfUnknownVariable(_ variable: String) {
+  private mutating func warnOfUnknownVariable(_ variable: String, holding value: String) {
     let successor = V2GlobalFlags.successor(ofVariable: variable)
     let near = NearMiss.best(
       for: String(variable.trimmingPrefix("ETCDCTL_")),
@@ -403,7 +403,8 @@ struct Launch: Sendable {
       ? "\(variable) is not a known environment variable; did you mean \(meant)?"
       : "\(variable) is ignored unless ETCDCTL_API=2; use \(meant)"
     if GlobalFlags.remote.contains(where: { $0.variable == meant }) {
-      mistypedClusterVariables.append(IgnoredVariable(message: message))
+      let endpoints = meant == GlobalFlags.endpoints.flag.variable ? Connection.endpoints(in: value) : []
+      mistypedClusterVariables.append(IgnoredVariable(message: message, endpoints: endpoints))
     } else {
       warnings.append(Warning(message))
     }

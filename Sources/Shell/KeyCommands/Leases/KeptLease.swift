@@ -48,6 +48,8 @@ final class KeptLease: Sendable {
   private var isGone: Bool { validity.isGone.load(ordering: .relaxed) }
   private var certainEnd: ContinuousClock.Instant { validity.end.withLock { $0 } }
 
+  var isCertain: Bool { !isGone && .now < certainEnd }
+
   /// Returns when the server has said that the lease no longer exists.
   func waitUntilGone() async throws {
     while !isGone { try await Task.sleep(for: Self.checkInterval) }
@@ -60,7 +62,7 @@ final class KeptLease: Sendable {
 
   /// Returns as soon as the lease may have ended, without waiting for a late answer to a renewal.
   func waitForLoss() async throws {
-    while !isGone, .now < certainEnd { try await Task.sleep(until: min(certainEnd, .now + Self.checkInterval)) }
+    while isCertain { try await Task.sleep(until: min(certainEnd, .now + Self.checkInterval)) }
   }
 
   /// Revokes the lease, which deletes every key attached to it, even if the caller has been cancelled. If that fails,

@@ -195,8 +195,18 @@ struct Contender: Sendable {
     // A one-shot `etch lock` reports success after a signal, if the program has exited with 0.
     if Task.isCancelled { session.warnAfterwards(.programWasInterrupted(status: ExitStatus.success)) }
     // Read the key once more, even after a signal, because the watch may have missed a loss at the last moment.
-    let lastRead = Task { try await invocation.etcd.range(.with { $0.key = lock.key }) }
-    if try await lastRead.value.kvs.isEmpty { throw loss }
+    if try await !exists(lock.key, on: lease) { throw loss }
+  }
+
+  /// Retries for as long as the lease lasts, because the program may have restarted the only endpoint.
+  private func exists(_ key: Data, on lease: KeptLease) async throws -> Bool {
+    while true {
+      do {
+        return try await !Task { try await invocation.etcd.range(.with { $0.key = key }) }.value.kvs.isEmpty
+      } catch let error as EtcdError where error.isUnavailableOrTimeout && lease.isCertain && !Task.isCancelled {
+        try? await Task.sleep(for: .milliseconds(100))
+      }
+    }
   }
 
   private func runChildProcess(

@@ -63,7 +63,7 @@ extension Invocation {
       if expandsPatterns { return nil }
       return .badArguments(
         "no key is named \(word.shown), and a script takes wildcards literally",
-        remedy: "add `:set patterns on` to expand them as the prompt does, or quote the name", at: word)
+        remedy: "quote the name for that one key; for every key that it matches, add `:set patterns on`", at: word)
     }
     let namesOneKey = parameter.kind == .key && !parameter.isPrefix && !flags[Scope.prefix] && !flags[Scope.directory]
     // With patterns, a read takes the name for a directory. `let` needs the exact key, as at the prompt.

@@ -20,9 +20,13 @@ package struct ProgramWarnings {
     session.node.monitor?.hasSeenRequest = false
     let names = ChildProcess.environment(adding: []).map { String($0.prefix { $0 != "=" }) }
     for name in names.filter(Self.isAddressVariable).sorted() {
-      guard let value = environmentVariable(name), Self.isAddress(value, in: name) else { continue }
+      guard let value = environmentVariable(name), Self.isAddress(value, in: name),
+        !Self.isServiceLink(name, among: names)
+      else { continue }
       let endpoints = Connection.endpoints(in: value)
-      if session.isReached(at: endpoints + endpoints.map { "\($0):2379" }) { continue }  // A host may lack its port.
+      // A host may have its port in another variable, as with ETCD_HOST and ETCD_PORT.
+      let port = name.hasSuffix("HOST") ? environmentVariable(name.dropLast("HOST".count) + "PORT") : nil
+      if session.isReached(at: endpoints + endpoints.map { "\($0):\(port ?? "2379")" }) { continue }
       // The error omits the value, which may contain a password.
       throw .badArguments(
         "the program was not started, because it would inherit \(name), which does not point to the embedded node",
@@ -62,8 +66,22 @@ package struct ProgramWarnings {
     return !configuresServer && endings.contains { last.hasPrefix($0) }
   }
 
-  /// False for a count, a path or a switch, as in ETCD_NODES=3, TEST_ASSET_ETCD=/usr/bin/etcd and USE_ETCD=true.
+  /// True for ETCD_PORT_2379_TCP_ADDR, and for ETCD_SERVICE_HOST beside it, which Kubernetes sets unasked in every pod
+  /// near a service named etcd.
+  private static func isServiceLink(_ name: String, among names: [String]) -> Bool {
+    names.contains { link in
+      guard let service = link.wholeMatch(of: /(\w+)_PORT_\d+_TCP_ADDR/)?.1 else { return false }
+      return name == link
+        || (name == service + "_SERVICE_HOST" && environmentVariable(name) == environmentVariable(link))
+    }
+  }
+
+  /// False for a count, a path or a switch, as in ETCD_NODES=3, TEST_ASSET_ETCD=/usr/bin/etcd and USE_ETCD=true, and
+  /// for an image or a download.
   private static func isAddress(_ value: String, in name: String) -> Bool {
+    if name.uppercased().hasSuffix("IMAGE_ETCD") || [".tar.gz", ".tgz", ".zip"].contains(where: value.hasSuffix) {
+      return false
+    }
     if value.contains(/:\/\/|:\d|\d+\.\d+\.\d+\.\d+/) { return true }
     let isHostName = value.wholeMatch(of: /[\w., -]*[A-Za-z][\w., -]*/) != nil
     let isSwitch = ["true", "false", "yes", "no", "on", "off"].contains(value.lowercased())

@@ -98,6 +98,6 @@ extension Session {
     let name = call.program.rawValue
     let spelling = isVariableSet ? "env ETCDCTL_ENDPOINTS=\(address) \(name)" : "\(name) --endpoints \(address)"
     let needsPort = node.isEmbedded && node.urls.isEmpty
-    return "name the program's cluster, as in `\(spelling) …`\(needsPort ? ", and start etch with --listen" : "")"
+    return "name the program's cluster, as in `\(spelling) …`\(needsPort ? ", and start etch with `--listen 0`" : "")"
   }
 }

@@ -26,7 +26,7 @@ package indirect enum LineKind: Sendable {
     }
     let words = all.drop { $0.isKeyword("$") }  // A shell prompt that was copied with the line.
     guard let name = words.first?.text, settings.aliases[name] == nil else { return }
-    if name == "export", words.contains(where: \.isClientVariable) {
+    if name == "export", statement.commandWords.contains(where: \.isClientVariable) {
       self = .export(Array(words.dropFirst()))
       return
     }

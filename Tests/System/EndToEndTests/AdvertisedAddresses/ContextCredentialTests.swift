@@ -61,6 +61,24 @@ struct ContextCredentialTests {
     }
   }
 
+  @Test("They are sent again after a return to their cluster")
+  func returning() async throws {
+    let cluster = try await startProduction()
+    try await RecordingServer.run { other throws in
+      let lines = ["connect \(other.url)", "connect \(cluster.members[0].url)", "put a 1"]
+      let output = try await etch(lines.flatMap { ["-c", $0] }, context: "prod")
+      #expect(output.status == 0 && output.text == "OK\n" && other.leaks == [], "\(output)")
+    }
+  }
+
+  @Test("A password after the colon of a name isn't shown", arguments: ["RootPw777", "other"])
+  func passwordInName(password: String) async throws {
+    let server = try await RealEtcd.start(.etch)
+    defer { server.kill() }
+    let output = try await etch(["-c", "connect \(server.clientURL) --user root:RootPw777 --password \(password)"])
+    #expect(output.errorText.contains("connected to root") && !output.errorText.contains("RootPw777"), "\(output)")
+  }
+
   @Test("With --warnings-as-errors, nothing is done on a cluster that may be the wrong one")
   func wrongCluster() async throws {
     let first = try await RealEtcd.start(.etch)
