@@ -467,7 +467,8 @@ let package = Package(
         ],
         exclude: [
           "BadInput.txt", "ClusterStories.txt", "CommandTable/Formats.txt", "CommandTable/Modes.txt",
-          "Launch/IsolationStories.txt", "Launch/LaunchStories.txt", "Released.txt", "Scripts/ChildProgramStories.txt",
+          "Launch/IsolationStories.txt", "Launch/LaunchStories.txt", "Launch/RefusalStories.txt", "Released.txt",
+          "Scripts/ChildProgramStories.txt",
           "Scripts/ScriptStories.txt", "Stories.txt", "TextRules.txt",
         ])
     ),

@@ -87,7 +87,7 @@ _etch() {
     export,*)
       if [[ $current == -* ]]; then _etch_words "--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --exclude --exclude-optional --rev $everywhere"; else _etch_paths -f; fi ;;
     import,*)
-      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --into --strip --exclude --exclude-optional --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage $everywhere"; else _etch_paths -f; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--dry-run --yes --into --strip --exclude --exclude-optional --prune --max-delete --format --depth --spread-lists --skip-leased --allow-empty --allow-incomplete --salvage $everywhere"; else _etch_paths -f; fi ;;
     browse,*)
       if [[ $current == -* ]]; then _etch_words "--rev $everywhere"; fi ;;
     ls,*)
@@ -105,9 +105,9 @@ _etch() {
     log,*)
       if [[ $current == -* ]]; then _etch_words "--prefix --limit --full --recursive --exclude --exclude-optional --rev $everywhere"; fi ;;
     diff,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --keys-only --exit-code --with --into --strip --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --rev --recursive --exclude --exclude-optional $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --keys-only --exit-code --with --into --strip --prune --max-delete --format --depth --spread-lists --skip-leased --allow-empty --allow-incomplete --salvage --rev --recursive --exclude --exclude-optional $everywhere"; fi ;;
     revert,*)
-      if [[ $current == -* ]]; then _etch_words "--prefix --dry-run --yes --rev --recursive --exclude --exclude-optional $everywhere"; fi ;;
+      if [[ $current == -* ]]; then _etch_words "--prefix --dry-run --yes --skip-leased --rev --recursive --exclude --exclude-optional $everywhere"; fi ;;
     watch,*)
       if [[ $current == -* ]]; then _etch_words "--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive --exclude --exclude-optional $everywhere"; fi ;;
     await,*)

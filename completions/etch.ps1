@@ -44,7 +44,7 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'cp' { '--prefix --exclude --exclude-optional --if-rev --dry-run --yes --recursive --rev' }
       'mv' { '--prefix --exclude --exclude-optional --if-rev --dry-run --yes --recursive' }
       'export' { '--format --strip --nested --depth --spread-lists --prune --allow-empty --max-delete --dry-run --yes --prefix --recursive --exclude --exclude-optional --rev' }
-      'import' { '--dry-run --yes --into --strip --exclude --exclude-optional --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage' }
+      'import' { '--dry-run --yes --into --strip --exclude --exclude-optional --prune --max-delete --format --depth --spread-lists --skip-leased --allow-empty --allow-incomplete --salvage' }
       'browse' { '--rev' }
       'ls' { '--recursive --long --prefix --exclude --exclude-optional --rev' }
       'tree' { '--depth --prefix --recursive --exclude --exclude-optional --rev' }
@@ -53,8 +53,8 @@ Register-ArgumentCompleter -Native -CommandName etch -ScriptBlock {
       'grep' { '--ignore-case --regexp --extended-regexp --fixed-strings --word-regexp --keys-only --files-with-matches --max-count --invert-match --files-without-match --count --quiet --only-matching --line-number --no-filename --after-context --before-context --context-lines --prefix --recursive --exclude --exclude-optional --rev' }
       'du' { '--count-only --sort --prefix --recursive --exclude --exclude-optional --rev' }
       'log' { '--prefix --limit --full --recursive --exclude --exclude-optional --rev' }
-      'diff' { '--prefix --keys-only --exit-code --with --into --strip --prune --max-delete --format --depth --spread-lists --allow-empty --allow-incomplete --salvage --rev --recursive --exclude --exclude-optional' }
-      'revert' { '--prefix --dry-run --yes --rev --recursive --exclude --exclude-optional' }
+      'diff' { '--prefix --keys-only --exit-code --with --into --strip --prune --max-delete --format --depth --spread-lists --skip-leased --allow-empty --allow-incomplete --salvage --rev --recursive --exclude --exclude-optional' }
+      'revert' { '--prefix --dry-run --yes --skip-leased --rev --recursive --exclude --exclude-optional' }
       'watch' { '--interactive --prefix --rev --prev-kv --progress-notify --settle --full --recursive --exclude --exclude-optional' }
       'await' { '--prefix --count --timeout --full --recursive --exclude --exclude-optional --rev' }
       'monitor' { '--clients --prefix --recursive --exclude --exclude-optional' }
