@@ -65,10 +65,11 @@ struct LeaseModelTests {
           #expect(after.contains(kv), "round \(round)")
         }
         #expect(after.filter { skipped.contains($0.key) } == before.filter { skipped.contains($0.key) })
-        if flag != "--yes" {
-          for kv in before where kv.lease != 0 {
-            #expect(after.contains { $0.key == kv.key && $0.lease == kv.lease }, "round \(round)")
-          }
+        // With --yes, a key may leave its lease, but a revert never hands it to another one.
+        var leases: [Int64] = flag == "--yes" ? [0] : []
+        if flag == "--yes", command.hasPrefix("import") { leases += Self.leases }
+        for kv in before where kv.lease != 0 {
+          #expect(after.contains { $0.key == kv.key && (leases + [kv.lease]).contains($0.lease) }, "round \(round)")
         }
       } else {
         #expect(flag != "--skip-leased" && after == before, "round \(round)")

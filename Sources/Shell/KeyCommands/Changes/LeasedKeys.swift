@@ -7,7 +7,7 @@ import ShellLanguage
 enum LeasedKeys {
   case refuse, skip, change
 
-  static let skipFlag = Flag.bool("skip-leased", "leave keys alone if they would lose their leases, and name them")
+  static let skipFlag = Flag.bool("skip-leased", "skip and name the keys that would lose their leases")
 
   /// `--skip-leased` wins over `--yes`, which may be there only to avoid a question.
   init(for invocation: Invocation) {

@@ -32,9 +32,9 @@ extension Command {
       If a key would lose its present lease, or its old lease has ended, etch asks first. A script is refused before it
       writes; add --skip-leased to leave such keys alone, or --yes to restore them anyway.
 
-      With --prefix or a pattern, revert skips and names the keys that may be locks, even with --yes. It never deletes a
-      key that has a lease, and never brings back a deleted or leased key whose old lease has ended. You can revert such
-      a key by itself.
+      With --prefix or a pattern, revert protects the keys that may be locks, even with --yes. It skips and names a
+      leased key that it would delete, a released lock, and a deleted or leased key whose old lease has ended. A key
+      that has passed from one live lease to another needs --skip-leased. You can revert such keys one by one.
       """,
     examples: [
       "put /app/port 8080", "put /app/port 8081", "revert /app/port", "revert --prefix /app/ --rev 3 --dry-run",
@@ -72,7 +72,7 @@ extension Command {
       Differences(invocation).informOfEmptyPrefix(key)
     }
     // A refusal comes after the last key, and must precede the first write.
-    if !plan.isPreviewed, LeasedKeys(for: invocation) == .refuse { changes = try await plan.survey(changes).changes }
+    if !plan.isPreviewed, LeasedKeys(for: invocation) != .skip { changes = try await plan.survey(changes).changes }
     let action = "reverted to revision \(revision)"
     let outcome: Plan.Outcome?
     do {

@@ -10,6 +10,8 @@ struct RevertPlanner {
   var leases: LeaseCache
   /// The keys that can't be restored without taking them from their present leases.
   private var detached = ChangeSet.Sample()
+  /// Those among many keys that have passed from one live lease to another, as the key of a leader does.
+  private var handedOver = ChangeSet.Sample()
   /// The other keys whose old leases have ended.
   private var permanent = ChangeSet.Sample()
 
@@ -25,24 +27,34 @@ struct RevertPlanner {
     let hasOldLeaseEnded = try await !leases.contains(change.new?.lease ?? 0)
     if hasOldLeaseEnded { change.new?.lease = 0 }
     if change.isNone { return nil }
-    guard change.leavesLease || hasOldLeaseEnded else { return .guarded(change) }
-
-    // Among many keys, nobody has named this one, and it may be a lock that must neither vanish nor last for ever.
-    let mayBeLock =
-      switch change.kind {
-      case .create, .delete: true
-      case .overwrite: change.leavesLease && hasOldLeaseEnded && leasedKeys == .change
-      }
-    if leasedKeys == .skip || (mayBeLock && invocation.selectsMany) {
-      return ChangeSet.Step(remark: change.leavesLease ? .hasLease(change.key) : .leaseHasEnded(change.key))
+    let changesLease = change.leavesLease || hasOldLeaseEnded
+    if (leasedKeys == .skip && changesLease) || (invocation.selectsMany && mayBeLock(change, hasOldLeaseEnded)) {
+      let isEnded = hasOldLeaseEnded && !change.leavesLease
+      return ChangeSet.Step(remark: isEnded ? .leaseHasEnded(change.key) : .hasLease(change.key))
     }
+    guard changesLease else { return .guarded(change) }
+    if invocation.selectsMany, change.leavesLease, change.new?.lease != 0 { handedOver.add(change.key) }
     if change.kind == .delete { return .guarded(change) }
     if change.leavesLease { detached.add(change.key) } else { permanent.add(change.key) }
     return .guarded(change, remark: hasOldLeaseEnded ? .withoutLease(change.key) : nil)
   }
 
-  /// Call this after the last step. Throws if the steps change leases, and the user hasn't agreed to that.
+  /// A lock must not vanish, last for ever, or return to a holder that has released it.
+  private func mayBeLock(_ change: KeyChange, _ hasOldLeaseEnded: Bool) -> Bool {
+    guard let new = change.new else { return change.leavesLease }
+    if change.kind == .overwrite { return change.leavesLease && hasOldLeaseEnded }
+    return hasOldLeaseEnded || (new.lease != 0 && lockName(of: new.key, on: new.lease) != nil)
+  }
+
+  /// Call this after the last step. Throws if the steps change leases in a way that the user hasn't agreed to.
   func reportLeaseChanges() throws(ShellError) {
+    if handedOver.count > 0 {
+      throw ShellError(
+        "these keys would return to their former holders: \(handedOver.listed)",
+        cause: "they have passed from one lease to another since that revision",
+        remedy: "add --skip-leased to leave these keys alone; to hand one back, revert it by itself with --yes",
+        status: ExitStatus.invalidInput)
+    }
     guard leasedKeys == .refuse else {
       if detached.count > 0, invocation.selectsMany {
         invocation.note("these keys are taken from their present leases: \(detached.listed)")

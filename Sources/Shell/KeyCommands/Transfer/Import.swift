@@ -18,8 +18,9 @@ extension Command {
       If a stored key has a lease that the source lacks, the import is refused, because a running program may own the
       key. Add --skip-leased to leave such keys alone, or --yes to take them from their leases.
 
-      Existing keys that are missing from the source are kept. Add --prune to delete them; --prune never changes or
-      deletes a key that has a lease. An import that would delete more keys than --max-delete allows changes nothing.
+      Existing keys that are missing from the source are kept. Add --prune to delete them. --prune never deletes a key
+      that has a lease, and needs --skip-leased if the source differs from one in any way. An import that would delete
+      more keys than --max-delete allows changes nothing.
 
         import config --into /app --prune --max-delete 20%
 

@@ -110,7 +110,9 @@ struct Importer {
           if group.isLast { break }
         }
         try checkComplete(keys)
-        if puts.detachedKeys.count > 0 { try invocation.warn(puts.detachedKeys.detachmentNote) }
+        guard puts.detachedKeys.count > 0 else { return }
+        guard invocation.isDiff else { return try invocation.warn(puts.detachedKeys.detachmentNote) }
+        invocation.note("an import needs --skip-leased or --yes for the keys with a lease: \(puts.detachedKeys.listed)")
       }
     }
     return invocation.checkingExclusions(of: changes, expectsNewNames: true)

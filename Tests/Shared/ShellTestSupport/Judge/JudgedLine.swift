@@ -153,9 +153,13 @@ struct LineSource {
           let then = ledger.state(at: revision)
           let all = Set(keys(in: state) + keys(in: then))
           if all.isEmpty, !isPrefix { return nil }
-          // Among many keys, those that have a lease stay, and those whose lease has ended don't return.
-          let reverted = all.filter {
-            !isPrefix || (state.keys[$0]?.lease ?? 0) == 0 && state.leases.contains(then.keys[$0]?.lease ?? 0)
+          // Among many keys, those that may be locks are skipped.
+          let reverted = all.filter { key in
+            guard isPrefix else { return true }
+            let isLeased = (state.keys[key]?.lease ?? 0) != 0
+            guard let lease = then.keys[key]?.lease else { return !isLeased }
+            guard state.leases.contains(lease) else { return state.keys[key] != nil && !isLeased }
+            return state.keys[key] != nil || lease == 0 || !key.hasSuffix("/\(lease)")
           }
           return Dictionary(uniqueKeysWithValues: reverted.map { ($0, then.keys[$0]?.leased(in: state)) })
         }, pastRevision: revision, guarded: source)

@@ -101,13 +101,13 @@ struct Trial {
 
   /// True if it was refused, because a key that has or had a lease would lose it.
   private var wouldEndLease: Bool {
-    guard message.contains(/would never expire|would lose their leases/),
+    guard message.contains(/would never expire|would lose their leases|would return to their former holders/),
       let intended = intended(in: ledger.states[start])
     else {
       return false
     }
     return intended.contains { key, new in
-      new?.lease == 0 && ledger.states.contains { ($0.keys[key]?.lease ?? 0) != 0 }
+      new != nil && ledger.states.contains { ![0, new?.lease].contains($0.keys[key]?.lease ?? 0) }
     }
   }
 
