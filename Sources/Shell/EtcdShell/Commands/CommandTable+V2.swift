@@ -22,19 +22,19 @@ extension CommandTable {
 extension Session {
   /// Throws if a v2 command would write keys beside a real v2 store, whose clients would still read the old values.
   func refuseWriteBesideV2Store(by words: [Word]) async throws {
-    guard let (command, remote) = v2KeyCommand(in: words), command.effects.writes else { return }
+    guard let (command, remote) = v2KeyCommand(in: words), command.writesInV2 else { return }
     try await remote.connect()
     guard await remote.servesV2Store(within: connection.commandTimeout) else { return }
     throw ShellError(
       "\(command.name) was not run, because this server has a separate v2 store",
       cause: "etch would change the v3 keys, which v2 clients don't see",
-      remedy: "\(Self.remedyForV2Store); to change the v3 keys, use `etch \(command.name)`",
+      remedy: "\(Self.remedyForV2Store); to change the v3 keys, run the same command with etch",
       status: ExitStatus.unsupported)
   }
 
   /// Tells the user if a v2 command has read keys on a server that has a real v2 store, which the command bypassed.
   func noteSeparateV2Store(after words: [Word]) async {
-    guard let (command, remote) = v2KeyCommand(in: words), !command.effects.writes,
+    guard let (command, remote) = v2KeyCommand(in: words), !command.writesInV2,
       await remote.servesV2Store(within: .milliseconds(500))
     else { return }
     note(
@@ -47,7 +47,7 @@ extension Session {
 
   private func v2KeyCommand(in words: [Word]) -> (Command, RemoteEtcd)? {
     guard program == .etcdctl, !connection.followsEtcdctl,
-      let command = table.command(namedIn: words, globals: table.commonFlags), command.usesKeys,
+      let command = try? table.parse(words).command, command.usesKeys,
       let remote = etcd.unwrapped as? RemoteEtcd
     else { return nil }
     return (command, remote)
@@ -56,6 +56,9 @@ extension Session {
 
 extension Command {
   fileprivate var usesKeys: Bool { parameters.contains { $0.kind == .key || $0.kind == .directory } }
+
+  /// Only the v2 store has directories to create and remove.
+  fileprivate var writesInV2: Bool { effects.writes || [Self.mkdir.name, Self.rmdir.name].contains(name) }
 
   fileprivate static let getV2 = Command(
     "get", group: .keys, summary: "Prints the value of a key", parameters: [Parameter("key", .key)],
