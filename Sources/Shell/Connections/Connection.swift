@@ -49,7 +49,7 @@ package struct Connection: Sendable, Equatable {
   /// A token to use instead of a user and password.
   package var token: String?
   /// Earlier connections of the session, whose credentials are withheld until it returns to their endpoints.
-  package var withheld: [Connection] = []
+  package private(set) var earlierLogins: [Connection] = []
   var dialTimeout = Duration.seconds(2)
   var isDialTimeoutExplicit = false
   var keepAliveTime = Duration.seconds(2)
@@ -110,6 +110,15 @@ package struct Connection: Sendable, Equatable {
     password = nil
     token = nil
     credentialSource = nil
+  }
+
+  /// Call this before leaving the endpoints.
+  package mutating func rememberCredentials() {
+    guard hasCredentials else { return }
+    var login = self
+    login.earlierLogins = []
+    earlierLogins.removeAll { $0.endpoints == login.endpoints && $0.sshHost == login.sshHost }
+    earlierLogins.append(login)
   }
 
   package mutating func restoreCredentials(of earlier: Connection) {

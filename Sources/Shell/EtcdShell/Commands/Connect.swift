@@ -44,6 +44,7 @@ extension Command {
     if invocation.isTypedAtPrompt, !options.hasHostFlag { endpoints = await invocation.resolvingMemberNames(endpoints) }
     try await invocation.confirmSwitching()
     var connection = invocation.session.connection
+    connection.rememberCredentials()
     connection.context = nil
     connection.readOnlyContext = nil
     if invocation.isGiven(GlobalFlags.user) { connection.password = nil }
@@ -139,20 +140,15 @@ extension Invocation {
   /// Logs in again if the session returns to the endpoints at which it last used some credentials.
   fileprivate func restoreCredentials(of connection: inout Connection) {
     guard !connection.hasCredentials, !isGiven(GlobalFlags.password), !connection.endpoints.isEmpty else { return }
-    let index = connection.withheld.lastIndex { earlier in
+    let earlier = connection.earlierLogins.last { earlier in
       earlier.sshHost == connection.sshHost
         && Session.addresses(connection.endpoints).isSubset(of: Session.addresses(earlier.endpoints))
         && connection.plaintextEndpoint(after: earlier) == nil
     }
-    guard let index else { return }
-    let earlier = connection.withheld.remove(at: index)
-    connection.restoreCredentials(of: earlier)
+    if let earlier { connection.restoreCredentials(of: earlier) }
   }
 
   private func dropCredentials(of connection: inout Connection, because reason: String) {
-    var earlier = session.connection
-    earlier.withheld = []
-    connection.withheld.append(earlier)
     connection.dropCredentials()
     console.writeErrorLine(Connection.credentialsAreWithheld(because: reason))
   }

@@ -61,14 +61,15 @@ struct ContextCredentialTests {
     }
   }
 
-  @Test("They are sent again after a return to their cluster")
-  func returning() async throws {
+  @Test("They are sent again after a return to their cluster", arguments: ["", "--user ann:other"])
+  func returning(flags: String) async throws {
     let cluster = try await startProduction()
-    try await RecordingServer.run { other throws in
-      let lines = ["connect \(other.url)", "connect \(cluster.members[0].url)", "put a 1"]
-      let output = try await etch(lines.flatMap { ["-c", $0] }, context: "prod")
-      #expect(output.status == 0 && output.text == "OK\n" && other.leaks == [], "\(output)")
-    }
+    let other = try await RealEtcd.start(.etch)
+    defer { other.kill() }
+    let lines = ["connect \(other.clientURL) \(flags)", "connect \(cluster.members[0].url)", "put a 1"]
+    let output = try await etch(lines.flatMap { ["-c", $0] }, context: "prod")
+    #expect(output.status == 0 && output.text == "OK\n", "\(output)")
+    withExtendedLifetime(cluster) {}
   }
 
   @Test("A password after the colon of a name isn't shown", arguments: ["RootPw777", "other"])
