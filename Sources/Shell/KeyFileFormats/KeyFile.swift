@@ -1,7 +1,6 @@
 import Documents
 import Essentials
 import EtcdAPI
-import GoText
 import Keyspace
 import ShellLanguage
 
@@ -238,13 +237,13 @@ package struct KeyFile: KeyPages {
 
   private mutating func keys(inMaps maps: [Document]) throws(ShellError) -> [KeyValue] {
     isMap = true
-    if requestedFormat == nil, layout.depth == nil, let path = maps.lazy.compactMap(KeyRecords.pathOfDump).first {
-      let filter = path.map { $0.name.wholeMatch(of: /[A-Za-z_]\w*/) == nil ? ".\"\($0.name)\"" : ".\($0.name)" }
+    if requestedFormat == nil, layout == MapLayout(), let path = maps.lazy.compactMap(KeyRecords.pathOfDump).first {
       throw text.flaw(
-        "has a list of stored keys within a map", cause: "each field of that map would become a key instead",
+        "has a list of stored keys at \(path.map(\.name).joined(separator: ".")), within a map",
+        cause: "each field of that map would become a key instead",
         remedy: """
-          import only that list, as in `jq \(shellQuoted(filter.joined().utf8)) FILE | etch import -`; to import the \
-          map itself, pass --format json or --format yaml
+          import only that list, as in `jq .FIELD FILE | etch import -`, or with yq for YAML; to import the map itself, \
+          pass --format json or --format yaml
           """, line: path.last?.place?.line)
     }
     return inDirectory(try layout.keys(in: maps, &text))
@@ -270,7 +269,7 @@ package struct KeyFile: KeyPages {
     }
     for document in documents { try text.meter.add(values: document.valueCount) }
     let mistakes = YAMLMistakes(in: bytes)
-    for document in documents { try mistakes.check(document, text) }
+    for document in documents { try mistakes.check(document, &text) }
     if requestedFormat == nil, let format = documents.first.flatMap(UnsupportedFileFormat.init) {
       throw text.error(format)
     }

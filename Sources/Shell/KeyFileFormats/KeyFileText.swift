@@ -16,9 +16,6 @@ package typealias NoteHandler = (_ message: String) -> Void
 package struct KeyFileText {
   private typealias Line = (number: Int, bytes: [UInt8], endsWithCRLF: Bool)
 
-  private static let remedyForEncoding =
-    "save the file as UTF-8, or convert it from its encoding, as in `iconv -f ISO-8859-1 -t UTF-8 FILE > NEW-FILE`"
-
   package let name: String
   private let input: any LineInput
   private var warn: WarningHandler
@@ -81,7 +78,7 @@ package struct KeyFileText {
   private mutating func nextLine() async throws -> Line? {
     let next = peekedLines.isEmpty ? try await readLine() : peekedLines.popFirst()
     if let next, String(validating: next.bytes, as: UTF8.self) == nil {
-      throw flaw("is not in UTF-8", remedy: Self.remedyForEncoding, line: next.number)
+      throw flaw("is not in UTF-8", remedy: Self.remedy(forEncoding: "WINDOWS-1252"), line: next.number)
     }
     return next
   }
@@ -173,11 +170,15 @@ package struct KeyFileText {
     if head.prefix(2).contains(0) {
       throw flaw(
         "is not in UTF-8", cause: "this looks like UTF-32, or UTF-16 without a byte order mark",
-        remedy: Self.remedyForEncoding)
+        remedy: Self.remedy(forEncoding: "UTF-16LE"))
     }
   }
 
   // MARK: Errors and warnings
+
+  private static func remedy(forEncoding example: String) -> String {
+    "save the file as UTF-8, or convert it with `iconv -f ENCODING -t UTF-8 FILE > NEW-FILE`; ENCODING may be \(example)"
+  }
 
   package func error(
     _ message: String, cause: String? = nil, remedy: String? = nil

@@ -36,15 +36,15 @@ struct YAMLMistakes {
     lines[place.line]?.prefix(place.column - 1).last
   }
 
-  func check(_ document: Document, _ text: KeyFileText) throws(ShellError) {
+  func check(_ document: Document, _ text: inout KeyFileText) throws(ShellError) {
     for member in document.members ?? [] {
       if member.hasPlainKey { try text.checkEdges(of: member.key, line: member.place?.line) }
       if let place = member.place, scalar(before: place) == "?" {
         throw text.flaw("has a name that begins with ?", remedy: "put the name in quotes", line: place.line)
       }
-      try check(member.value, text)
+      try check(member.value, &text)
     }
-    for item in document.items ?? [] { try check(item, text) }
+    for item in document.items ?? [] { try check(item, &text) }
     guard let place = document.place, let line = lines[place.line], let value = document.bytes else { return }
     let typed = line.dropFirst(place.column - 1).drop { $0 == " " }  // From the value to the end of the line.
     if value.isEmpty, typed.first == "#", let next = typed.dropFirst().first, !next.properties.isWhitespace {
@@ -64,5 +64,9 @@ struct YAMLMistakes {
         "has a value that begins with &", cause: "YAML treats the start of the value as an anchor",
         remedy: "put the value in quotes, or remove an unused anchor", line: place.line)
     }
+    if hasAlias { return }
+    try text.notePossibleMistake(
+      "has an unused & anchor, which is not stored; if it belongs to the value, use quotes", kind: "&", line: place.line
+    )
   }
 }

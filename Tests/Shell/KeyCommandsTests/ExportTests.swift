@@ -180,7 +180,7 @@ struct ExportTests {
     let file = folder.file("keys")
     for (bytes, expected) in [
       ([0x1f, 0x8b, 8], "is compressed with gzip"), (Array("PK\u{3}\u{4}".utf8), "is a zip archive"),
-      ([0x7b, 0, 0x7d, 0], "looks like UTF-16 without a byte order mark"),
+      ([0x7b, 0, 0x7d, 0], "or UTF-16 without a byte order mark"),
       (Array("{\"key\":\"a\",\"value\":\"".utf8) + [0xfc] + "\"}".utf8, "is not in UTF-8"),
     ] as [([UInt8], String)] {
       try Data(bytes).write(to: URL(filePath: file))

@@ -79,6 +79,7 @@ struct KeyFileFormatTests {
     "What is assumed or left out is named",
     arguments: [
       ("a.yaml", "a: [1.10, '007', b, {c: true}]", #"[1.10,"007","b",{"c":true}]"#, "lists are stored as JSON"),
+      ("a.yaml", "a: &Pass word", "word", "unused & anchor"),
       ("a.yaml", "a: ~", "~", "stored as the text ~"),
       ("a.env", "a=1\na=2", "2", "the last value is used"),
       ("a.env", "a=${HOME}", "${HOME}", "without expanding"), ("a.env", #"a="C:\new""#, "C:\new", "read as an escape"),
@@ -134,7 +135,7 @@ struct KeyFileFormatTests {
       ("a", #"{"header":{"revision":5},"deleted":1}"#, "FILE has no keys"),
       ("a", #"{"kvs":[{"key":"YQ==","value":"MQ==","lease":"0"}],"more":true,"count":"3"}"#, "only 1 of 3 keys"),
       ("a.yaml", "a: #ff0000", "begins with #"), ("a.yaml", "a: &Passw0rd", "begins with &"),
-      ("a.yaml", "a: &Pass word", "begins with &"), ("a.properties", #"a=C:\dir"#, "a backslash that Java drops"),
+      ("a.properties", #"a=C:\dir"#, "a backslash that Java drops"),
       ("a.yaml", "db:\n\u{a0}\u{a0}host: a", "line 2 of FILE has the invisible character U+00A0 (no-break space)"),
       ("a.yaml", "a: 1\n\u{a0}# b\nc: 2", "line 2 of FILE has the invisible character U+00A0"),
       ("a.yaml", "a: [{b\u{200b}: 1}]", "U+200B"), ("a.env", "A\u{a0}=1", "U+00A0"), ("a.env", "\u{a0}# a", "U+00A0"),
@@ -168,7 +169,6 @@ struct KeyFileFormatTests {
       ("a.csv", "key,value\na,\"b\r\nc\nd\"\ne,f\r\n", ["a": "b\r\nc\nd", "e": "f"]),
       ("a.env", #"A='it'\''s'"# + "\nB=jdbc:x;\n" + #"C='C:\dir\'"#, ["A": "it's", "B": "jdbc:x;", "C": #"C:\dir\"#]),
       ("a.yaml", "a: '#f'\nb: &x 1\nc: *x\nd: # e\n", ["a": "#f", "b": "1", "c": "1", "d": ""]),
-      ("a.json", "{\n  \"Key\": \"a\",\n  \"Value\": \"b\"\n}\n", ["Key": "a", "Value": "b"]),
       (
         "a", #"{"key":"L2E=","create_revision":2}"# + "\n" + #"{"key":"L2I=","create_revision":3,"value":"MQ=="}"#,
         ["/a": "", "/b": "1"]

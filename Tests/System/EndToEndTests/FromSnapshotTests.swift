@@ -38,7 +38,7 @@ import Testing
       ("diff /app --with b.db", "no key matches /app"), ("import context:none", "no context named none"),
       ("import .", "is not an etcd data directory"),
     ] {
-      let output = try await folder.etch(lines: "put /apple 1", "snapshot save b.db", line)
+      let output = try await folder.etch(lines: "!rm -f b.db", "put /apple 1", "snapshot save b.db", line)
       #expect(output.status != 0 && output.errorText.contains(reason), "\(line): \(output)")
     }
   }

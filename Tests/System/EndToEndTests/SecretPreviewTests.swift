@@ -165,11 +165,11 @@ struct SecretPreviewTests {
     #expect(text.contains("***") && !text.contains("9f3a1c7e"), "\(text)")
   }
 
-  @Test("A variable that is written below /secrets/ stays visible elsewhere, but a value from there doesn't")
+  @Test("A variable that is written below /secrets/ is hidden elsewhere too, like a value from there")
   func secretDirectory() async throws {
     let script = "put /app/secrets/region $r\nput /app/url https://$r.example.com\nmv /app/secrets/db /app/db"
     let preview = try await run(script, "--dry-run -v r=eu-west-1", seed: "put /app/secrets/db plum77")
-    #expect(changedLines(in: preview) == ["+***", "-***", "+***", "+https://eu-west-1.example.com"], "\(preview)")
+    #expect(changedLines(in: preview) == ["+***", "-***", "+***", "+***"], "\(preview)")
   }
 
   @Test("A secret stays hidden through a move of too many keys to trace each, and the copies after it")

@@ -153,7 +153,8 @@ extension Launch {
   private func refusal(forIgnored variables: [IgnoredVariable]) -> ShellError? {
     guard clusterFlags.isEmpty, followUp == nil, !opensPrompt, !onlyChecks else { return nil }
     func namesDefault(_ variable: IgnoredVariable) -> Bool {
-      node == .remote && Session.addresses(variable.endpoints) == Session.addresses(Connection.defaultEndpoints)
+      node == .remote && !variable.endpoints.contains(where: connection.usesTLS)
+        && Session.addresses(variable.endpoints) == Session.addresses(Connection.defaultEndpoints)
     }
     let harmful = variables.first { (!hasNamedCluster && !namesDefault($0)) || $0.isForSSH }
     return harmful.map { .badArguments($0.message, remedy: "unset the variable if it is not meant for etch") }

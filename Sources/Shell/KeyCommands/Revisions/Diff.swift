@@ -205,12 +205,11 @@ struct Comparer {
     let isLocalFile = PeekedFile.exists(path) && !PeekedFile.exists(path + "/.")  // Only a directory contains ".".
     if invocation.session.mode != .oneShot || invocation.selectsMany {
       if isLocalFile {
-        let file = Quoting.name(typed)
         throw .badArguments(
           text,
           remedy: """
-            to compare a value with the local file, use `get KEY | diff - \(file)`; for a file of keys, use \
-            `diff --with \(file) --into DIR`
+            to compare a value with the local file, use `get KEY | diff - FILE`; for a file of keys, use \
+            `diff --with FILE --into DIR`
             """)
       }
       if TypedRevision(Array(typed), withTimes: true) != nil, TypedRevision(Array(typed)) == nil {

@@ -144,9 +144,10 @@ package struct Comparison {
     let hasSlash = compare.key.first == DirectoryPath.separator
     let other = hasSlash ? Data(compare.key.dropFirst()) : [DirectoryPath.separator] + compare.key
     guard await hasKeys(in: KeyRange(prefix: other)) else { return }
+    let correction = other.isEmpty ? "" : "\(hasSlash ? "remove" : "add") the slash, or "
     throw ShellError.badArguments(
       "\(Quoting.quoted(directory)) is empty, but there are such keys \(hasSlash ? "without" : "with") a leading slash",
-      remedy: "\(hasSlash ? "remove" : "add") the slash, or count any prefix with `get --prefix PREFIX --count-only`",
+      remedy: "\(correction)count any prefix with `get --prefix PREFIX --count-only`",
       at: word)
   }
 

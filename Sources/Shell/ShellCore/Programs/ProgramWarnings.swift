@@ -26,7 +26,8 @@ package struct ProgramWarnings {
       let endpoints = Connection.endpoints(in: value)
       // A host may have its port in another variable, as with ETCD_HOST and ETCD_PORT.
       let port = name.hasSuffix("HOST") ? environmentVariable(name.dropLast("HOST".count) + "PORT") : nil
-      if session.isReached(at: endpoints + endpoints.map { "\($0):\(port ?? "2379")" }) { continue }
+      let suffix = ":\(port.flatMap { Int($0) } ?? 2379)"
+      if session.isReached(at: endpoints.map { $0.contains(/:\d+\/?$/) ? $0 : $0 + suffix }) { continue }
       // The error omits the value, which may contain a password.
       throw .badArguments(
         "the program was not started, because it would inherit \(name), which does not point to the embedded node",

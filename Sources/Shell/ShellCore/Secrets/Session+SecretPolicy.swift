@@ -23,9 +23,10 @@ extension Invocation {
   }
 
   /// True if the caller takes this command's output for a value, so that a mask would be a wrong result. The output of
-  /// a loop, a sourced file or a dry run is a log.
+  /// a loop, a sourced file, a dry run, or a line that has written keys already is a log.
   package var isOutputAResult: Bool {
-    audience == .script && session.script[\.isOutputCaptured] && RunningLoop.current == nil
+    audience == .script && session.script[\.isOutputCaptured] && !session.script.hasWritten
+      && RunningLoop.current == nil
       && [nil, "-c"].contains(session.script[\.place]?.name) && !session.settings.writes.isDryRun
       && !flags[DryRun.flag]
   }

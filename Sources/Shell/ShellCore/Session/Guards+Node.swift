@@ -1,4 +1,5 @@
 import Keyspace
+import Platform
 import ShellInput
 import ShellLanguage
 
@@ -35,7 +36,7 @@ extension Guards {
   /// A file that is older than the in-memory node may be the last backup of the cluster that the user meant.
   private func checkOlderFiles(replacedBy parsed: CommandTable.Parsed) async throws {
     let older = parsed.replacedFiles(session.variables).first { file in
-      hasContent(file) && !PeekedFile.isDirectory(file)
+      (SystemCalls.entries(in: file).map { !$0.isEmpty } ?? hasContent(file))
         && modificationDate(of: file).map { $0 < session.script.startDate } == true
     }
     guard let older else { return }
