@@ -213,11 +213,9 @@ package struct Connection: Sendable, Equatable {
 
   /// Sets the user from etcdctl's notation, `NAME` or `NAME:PASSWORD`.
   ///
-  /// - Parameter separatePassword: a password from the same source. As in etcdctl, the whole text is then the name,
-  ///   unless it ends in that same password, which the server would log as part of the name.
+  /// - Parameter separatePassword: a password from the same source. As in etcdctl, the whole text is then the name.
   package mutating func setUser(_ text: String, password separatePassword: String? = nil) {
-    let repeatsPassword = separatePassword.map { text.drop { $0 != ":" } == ":\($0)" } ?? false
-    let splitCount = separatePassword?.isEmpty == false && !repeatsPassword ? 0 : 1
+    let splitCount = separatePassword?.isEmpty == false ? 0 : 1
     let parts = text.split(separator: ":", maxSplits: splitCount, omittingEmptySubsequences: false).map(String.init)
     if parts[0] != user, isPasswordTiedToUser { password = nil }
     user = parts[0]
