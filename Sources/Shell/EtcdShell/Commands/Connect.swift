@@ -56,7 +56,9 @@ extension Command {
     await invocation.protectCredentialsFromOtherCluster(&connection)
     connection = try await connection.withHostAccess(reportingTo: invocation.session.console)
     if !invocation.isGiven(GlobalFlags.local) { invocation.protectCredentialsFromPlaintext(&connection) }
-    invocation.restoreCredentials(of: &connection)
+    if !connection.hasCredentials, let earlier = invocation.earlierLogin(at: connection) {
+      connection.restoreCredentials(of: earlier)
+    }
     try await invocation.session.connect(by: try await connection.completed(in: invocation.session))
     invocation.console.writeErrorLine("connected to \(invocation.session.node.name)")
   }
@@ -137,19 +139,23 @@ extension Invocation {
     dropCredentials(of: &connection, because: "\(endpoint) does not use TLS")
   }
 
-  /// Logs in again if the session returns to the endpoints at which it last used some credentials.
-  fileprivate func restoreCredentials(of connection: inout Connection) {
-    guard !connection.hasCredentials, !isGiven(GlobalFlags.password), !connection.endpoints.isEmpty else { return }
-    let earlier = connection.earlierLogins.last { earlier in
+  /// The connection with whose credentials the session last used these endpoints; nil if they would lose their TLS.
+  fileprivate func earlierLogin(at connection: Connection) -> Connection? {
+    guard !isGiven(GlobalFlags.password), !connection.endpoints.isEmpty else { return nil }
+    return connection.earlierLogins.last { earlier in
       earlier.sshHost == connection.sshHost
-        && Session.addresses(connection.endpoints).isSubset(of: Session.addresses(earlier.endpoints))
-        && connection.plaintextEndpoint(after: earlier) == nil
+        && connection.endpoints.allSatisfy { endpoint in
+          earlier.endpoints.contains { known in
+            Session.addresses([known]) == Session.addresses([endpoint])
+              && (connection.usesTLS(at: endpoint) || !earlier.usesTLS(at: known))
+          }
+        }
     }
-    if let earlier { connection.restoreCredentials(of: earlier) }
   }
 
   private func dropCredentials(of connection: inout Connection, because reason: String) {
     connection.dropCredentials()
+    guard earlierLogin(at: connection) == nil else { return }
     console.writeErrorLine(Connection.credentialsAreWithheld(because: reason))
   }
 }

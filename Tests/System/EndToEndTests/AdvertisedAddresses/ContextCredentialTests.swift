@@ -69,7 +69,20 @@ struct ContextCredentialTests {
     let lines = ["connect \(other.clientURL) \(flags)", "connect \(cluster.members[0].url)", "put a 1"]
     let output = try await etch(lines.flatMap { ["-c", $0] }, context: "prod")
     #expect(output.status == 0 && output.text == "OK\n", "\(output)")
+    #expect(output.errorText.contains("credentials are not sent") == flags.isEmpty, "\(output)")
     withExtendedLifetime(cluster) {}
+  }
+
+  @Test("They don't return without TLS to an address that had it")
+  func returningWithoutTLS() async throws {
+    let other = try await RealEtcd.start(.etch)
+    defer { other.kill() }
+    try await RecordingServer.run { server throws in
+      let mixed = "\(server.url.replacing("http:", with: "https:")),http://127.0.0.1:1"
+      let lines = ["connect \(other.clientURL)", "connect \(server.url)"].flatMap { ["-c", $0] }
+      let output = try await etch(["--endpoints", mixed, "--user", "root:secret", "--command-timeout", "2s"] + lines)
+      #expect(!server.calls.isEmpty && server.leaks == [], "\(output)")
+    }
   }
 
   @Test("A password after the colon of a name isn't shown", arguments: ["RootPw777", "other"])
