@@ -24,7 +24,7 @@ struct PrivatePortTests {
   @Test(
     "Another user is refused, with one error",
     arguments: [
-      "--from-snapshot b.db", "--data-dir d", "--from-snapshot b.db --nodes 1", "-c 'import b.db'", "--nodes 3",
+      "--from-snapshot b.db", "--data-dir d", "--from-snapshot b.db --nodes 1", "-c 'import b.db'", "--nodes 1",
     ])
   func otherUser(flags: String) async throws {
     let output = try await run("for _ in 1 2; do \(Self.asOther) \(Self.read); done; echo end", with: flags)

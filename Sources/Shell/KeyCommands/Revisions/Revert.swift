@@ -33,8 +33,9 @@ extension Command {
       writes; add --skip-leased to leave such keys alone, or --yes to restore them anyway.
 
       With --prefix or a pattern, revert protects the keys that may be locks, even with --yes. It skips and names a
-      leased key that it would delete, a released lock, and a deleted or leased key whose old lease has ended. A key
-      that has passed from one live lease to another needs --skip-leased. You can revert such keys one by one.
+      leased key that it would delete, a released lock of `lock` or `elect`, and a deleted or leased key whose old lease
+      has ended. A key that has passed from one live lease to another needs --skip-leased. You can revert such keys one
+      by one.
       """,
     examples: [
       "put /app/port 8080", "put /app/port 8081", "revert /app/port", "revert --prefix /app/ --rev 3 --dry-run",
