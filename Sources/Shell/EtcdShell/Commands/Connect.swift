@@ -129,12 +129,15 @@ extension Invocation {
     dropCredentials(of: &connection, because: "this may not be \(cluster)")
   }
 
-  /// Drops the credentials of an all-TLS session, if a new endpoint has no TLS.
+  /// Drops the credentials if a new endpoint has no TLS, although the session used TLS there or everywhere.
   fileprivate func protectCredentialsFromPlaintext(_ connection: inout Connection) {
-    guard inheritsCredentials(connection), let current = etcd.unwrapped as? RemoteEtcd,
-      current.givenEndpoints.allSatisfy(current.usesTLS),
-      let next = try? session.open(connection).etcd.unwrapped as? RemoteEtcd,
-      let endpoint = next.givenEndpoints.first(where: { !next.usesTLS(at: $0) })
+    guard inheritsCredentials(connection), let current = etcd.unwrapped as? RemoteEtcd else { return }
+    let secured = current.givenEndpoints.filter(current.usesTLS)
+    func hadTLS(_ endpoint: String) -> Bool {
+      secured == current.givenEndpoints || Session.addresses([endpoint]).isSubset(of: Session.addresses(secured))
+    }
+    guard !secured.isEmpty, let next = try? session.open(connection).etcd.unwrapped as? RemoteEtcd,
+      let endpoint = next.givenEndpoints.first(where: { !next.usesTLS(at: $0) && hadTLS($0) })
     else { return }
     dropCredentials(of: &connection, because: "\(endpoint) does not use TLS")
   }

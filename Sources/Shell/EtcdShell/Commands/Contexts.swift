@@ -47,7 +47,7 @@ extension Command {
       var records = Records(["context", "endpoints", "user", "read-only"])
       for (name, context) in contexts.known.sorted(by: { $0.key < $1.key }) {
         records.rows.append([
-          .text(name), .text(context.endpointsText), context.user.map { .text($0) } ?? .nothing,
+          .text(name), .text(context.endpointsText), context.shownUser.map { .text($0) } ?? .nothing,
           context.readOnlyContext == nil ? .nothing : .flag(true),
         ])
       }

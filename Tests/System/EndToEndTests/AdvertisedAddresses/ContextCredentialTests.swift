@@ -73,13 +73,15 @@ struct ContextCredentialTests {
     withExtendedLifetime(cluster) {}
   }
 
-  @Test("They don't return without TLS to an address that had it")
-  func returningWithoutTLS() async throws {
+  @Test("They don't return without TLS to an address that had it", arguments: [false, true])
+  func returningWithoutTLS(isDirect: Bool) async throws {
     let other = try await RealEtcd.start(.etch)
     defer { other.kill() }
     try await RecordingServer.run { server throws in
       let mixed = "\(server.url.replacing("http:", with: "https:")),http://127.0.0.1:1"
-      let lines = ["connect \(other.clientURL)", "connect \(server.url)"].flatMap { ["-c", $0] }
+      let lines = ["connect \(other.clientURL)", "connect \(server.url)"].dropFirst(isDirect ? 1 : 0).flatMap {
+        ["-c", $0]
+      }
       let output = try await etch(["--endpoints", mixed, "--user", "root:secret", "--command-timeout", "2s"] + lines)
       #expect(!server.calls.isEmpty && server.leaks == [], "\(output)")
     }
@@ -91,6 +93,10 @@ struct ContextCredentialTests {
     defer { server.kill() }
     let output = try await etch(["-c", "connect \(server.clientURL) --user root:RootPw777 --password \(password)"])
     #expect(output.errorText.contains("connected to root") && !output.errorText.contains("RootPw777"), "\(output)")
+    try home.write(
+      "context a --endpoints \(server.clientURL) --user root:RootPw777 --password \(password)\n", to: ".etchrc")
+    let listing = try await etch(["--nodes", "1", "-c", "use"])
+    #expect(listing.text.contains("root:***") && !listing.text.contains("RootPw777"), "\(listing)")
   }
 
   @Test("With --warnings-as-errors, nothing is done on a cluster that may be the wrong one")
