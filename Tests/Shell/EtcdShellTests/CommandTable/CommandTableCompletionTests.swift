@@ -182,7 +182,7 @@ struct CommandTableCompletionTests {
       ("del '/app/*'", "without the quotes"), ("get '/app/*/port'", "without the quotes"),
       ("watch /h/[id] &", #"/h/\[id]"#),
       ("diff /app/ @2", "run: diff -r /app/ 2"), ("diff /app/ /ap/", "there are no keys under /ap/"),
-      ("diff /app/timeout /x", "there is no key /x"), ("diff /app/ /etc/passwd", "--with /etc/passwd"),
+      ("diff /app/timeout /x", "there is no key /x"), ("diff /app/ /etc/passwd", "diff --with FILE"),
       ("get /app/timeout;", "port /app/timeout"), ("cd /app; cd ..; put top 1", "created /top"),
       ("ls -l /locks/report", "TTL"),
       ("put job/abc '' --lease abc; cd /app; locks", "means another lock"),
