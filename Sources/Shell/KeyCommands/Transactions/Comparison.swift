@@ -144,7 +144,8 @@ package struct Comparison {
     let hasSlash = compare.key.first == DirectoryPath.separator
     let other = hasSlash ? Data(compare.key.dropFirst()) : [DirectoryPath.separator] + compare.key
     guard await hasKeys(in: KeyRange(prefix: other)) else { return }
-    let correction = other.isEmpty ? "" : "\(hasSlash ? "remove" : "add") the slash, or "
+    let verb = hasSlash ? "remove" : "add"
+    let correction = other.isEmpty ? "" : "\(verb) the slash, or "  // `count()` is refused too.
     throw ShellError.badArguments(
       "\(Quoting.quoted(directory)) is empty, but there are such keys \(hasSlash ? "without" : "with") a leading slash",
       remedy: "\(correction)count any prefix with `get --prefix PREFIX --count-only`",
