@@ -9,6 +9,20 @@ public enum Heap {
   /// The allocated bytes; 0 if malloc can't tell. This visits every free block, so don't call it often.
   static var bytesInUse: Int { etch_heap_in_use() }
 
+  /// The bytes that can still be allocated in blocks of a size. As slow as ``bytesInUse``.
+  static func room(forBlocksOf size: Int) -> Int {
+    let unused = SizeLimit.heap.bytes - bytesInUse
+    let freed = etch_heap_freed()
+    let limits = [(ResourceLimit.addressSpace, "VmSize:"), (.dataSize, "VmData:")].filter { $0.0.current < Int.max }
+    guard let unmapped = limits.map({ Int($0.current) - SizeLimit.statusBytes(of: [$1]) }).min() else {
+      // Freed blocks count against a control group until their pages are returned.
+      if size > unused - freed { releaseUnusedPages() }
+      return unused
+    }
+    // They always count against `ulimit`, and are too scattered to hold a large block.
+    return min(unused, size < freed / 8 ? unmapped + freed / 2 : unmapped)
+  }
+
   /// Makes malloc keep large freed buffers for reuse, which avoids page faults for every large response.
   public static func keepFreedBuffers() {
     #if canImport(Glibc)

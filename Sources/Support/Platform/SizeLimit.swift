@@ -4,6 +4,16 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
 
   private init(mebibytes: Int) { bytes = mebibytes << 20 }
 
+  private init(heapIn memory: Int) {
+    // The code counts only against `ulimit -v`. Thread stacks count against `ulimit` in full, even if they are unused.
+    let stacks = 72 << 20
+    let addressSpace = Int(clamping: ResourceLimit.addressSpace.current)
+    let room = min(
+      memory - (32 << 20), Int(clamping: ResourceLimit.dataSize.current) - stacks,
+      addressSpace == .max ? .max : addressSpace - stacks - Self.codeSize)
+    self.init(mebibytes: max(room, memory / 16) >> 20)
+  }
+
   /// For configuration files, passwords and error messages.
   public static let small = SizeLimit(mebibytes: 1)
   /// For values, statements, certificates and responses.
@@ -16,15 +26,10 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
     return SizeLimit(mebibytes: max(totalMiB - reservedMiB, totalMiB / 16))
   }()
   /// All the memory that the program's code and threads leave for data.
-  public static let heap = {
-    // The code counts only against `ulimit -v`. Thread stacks count against `ulimit` in full, even if they are unused.
-    let stacks = 72 << 20
-    let addressSpace = Int(clamping: ResourceLimit.addressSpace.current)
-    let room = min(
-      usableMemory - (32 << 20), Int(clamping: ResourceLimit.dataSize.current) - stacks,
-      addressSpace == .max ? .max : addressSpace - stacks - codeSize)
-    return SizeLimit(mebibytes: max(room, usableMemory / 16) >> 20)
-  }()
+  public static let heap = SizeLimit(heapIn: usableMemory)
+  /// For the data that a node starts on. Of the control groups, only a container's counts: a service may be allowed to
+  /// swap beyond its limit, and a node that can't start can't have its keys deleted either.
+  public static let storedData = SizeLimit(heapIn: min(processMemory, ControlGroup.containerLimit))
   /// For the keys and history of a node. A quarter of the heap stays free for requests and for a restart.
   public static let store = SizeLimit(mebibytes: (heap.bytes / 4 * 3) >> 20)
   /// For binary data that can be as large as a database. This is half a store, because loading makes a copy.
@@ -50,19 +55,21 @@ public struct SizeLimit: Sendable, CustomStringConvertible {
     "it would take more than \(self), a limit that is based on the memory available to etch"
   }
 
-  /// The machine's memory, unless `ulimit` or a container allows less.
-  public static let usableMemory: Int = {
+  /// The machine's memory, unless `ulimit` or a control group allows less.
+  public static let usableMemory = min(processMemory, ControlGroup.memoryLimit())
+
+  private static var processMemory: Int {
     let physical = sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
-    let process = Int(clamping: min(ResourceLimit.addressSpace.current, ResourceLimit.dataSize.current))
-    let container = SystemCalls.contents(of: "/sys/fs/cgroup/memory.max", limit: .small)
-      .flatMap { Int(String(decoding: $0.dropLast(), as: UTF8.self)) }  // Drop the trailing newline.
-    return min(physical, process, container ?? physical)
-  }()
+    return min(physical, Int(clamping: min(ResourceLimit.addressSpace.current, ResourceLimit.dataSize.current)))
+  }
 
   /// The address space of the program's code and libraries; 0 if it is unknown.
-  private static var codeSize: Int {
+  private static var codeSize: Int { statusBytes(of: ["VmExe:", "VmLib:"]) }
+
+  /// The sum of some sizes in the status of this process; 0 if they are unknown.
+  static func statusBytes(of names: [String]) -> Int {
     let status = String(decoding: SystemCalls.contents(of: "/proc/self/status", limit: .small) ?? [], as: UTF8.self)
-    let lines = status.split(separator: "\n").filter { $0.hasPrefix("VmExe:") || $0.hasPrefix("VmLib:") }
+    let lines = status.split(separator: "\n").filter { names.contains(where: $0.hasPrefix) }
     return lines.compactMap { Int($0.filter(\.isNumber)) }.reduce(0, +) << 10  // The sizes are in KiB.
   }
 }

@@ -20,12 +20,12 @@ extension BoltReader: BucketReader {}
 
 extension Checkpoint {
   /// Reads a backend file written by etch or etcd.
-  init(_ file: any DiskFile, limit: SizeLimit = .heap) throws(EtcdError) {
+  init(_ file: any DiskFile, limit: SizeLimit = .storedData) throws(EtcdError) {
     self = try Self.read(file, limit: limit).checkpoint
   }
 
   /// - Parameter limit: the memory that the records may take.
-  package static func read(_ file: any DiskFile, limit: SizeLimit = .heap) throws(EtcdError)
+  package static func read(_ file: any DiskFile, limit: SizeLimit = .storedData) throws(EtcdError)
     -> (checkpoint: Checkpoint, reader: BoltReader)
   {
     let message = "cannot read the checkpoint \(file.path)"

@@ -36,7 +36,7 @@ package struct LogHistory {
   ///   - limit: the memory for the entries, of which `usedBytes` are taken.
   ///   - copyCount: 2 if the caller keeps the entries beside all records that they create.
   package init(
-    after position: LogPosition, folder: String, limit: SizeLimit = .heap, usedBytes: Int = 0, copyCount: Int = 1
+    after position: LogPosition, folder: String, limit: SizeLimit = .storedData, usedBytes: Int = 0, copyCount: Int = 1
   ) {
     self.position = position
     self.folder = folder

@@ -15,3 +15,13 @@ static inline size_t etch_heap_in_use(void) {
   return 0;
 #endif
 }
+
+// The freed bytes that malloc keeps for reuse; 0 if it can't tell.
+static inline size_t etch_heap_freed(void) {
+#if defined(__GLIBC__) && (__GLIBC__ > 2 || __GLIBC_MINOR__ >= 33)
+  struct mallinfo2 heap = mallinfo2();
+  return heap.fordblks;
+#else
+  return 0;
+#endif
+}
