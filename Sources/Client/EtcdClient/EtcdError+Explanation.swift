@@ -115,6 +115,8 @@ extension EtcdError {
     }
     if self.is(.downgradeUnsupported) { return .downgradeUnsupported }
     if self.is(.leaseNotFound) { return .leaseNotFound }
+    if self.is(.noMemoryForResponse) { return .noMemoryForResponse }
+    if self.is(.noMemoryAfterWrite) { return .noMemoryAfterWrite }
     if isMemoryFull { return explained(remedy: EtcdError.memoryFullRemedy) }
     if self.is(.noSpace) {
       return .quotaExceeded(

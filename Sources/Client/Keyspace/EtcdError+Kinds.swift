@@ -10,10 +10,10 @@ extension EtcdError {
     }
   }
 
-  /// True if a request was too large for etcd, gRPC or a proxy, or if a response was too large for this client.
+  /// True if a request was too large for etcd, gRPC or a proxy, or if a response was too large for either side.
   package var isTooLarge: Bool {
     message.contains("request is too large") || message.contains("message larger than max")
-      || message == Self.responseTooLargeText
+      || message == Self.responseTooLargeText || self.is(.noMemoryForResponse)
   }
 
   /// True if NOSPACE or CORRUPT is raised.

@@ -82,6 +82,8 @@ struct PendingRequests<Request: Identifiable & Sendable>: Sendable where Request
     forwarded.isEmpty ? nil : forwarded.removeValue(forKey: id)
   }
 
+  func forwardedRequest(_ id: UInt64) -> Request? { forwarded[id] }
+
   /// Removes the requests forwarded to leaders of earlier terms. Call this after applying an entry of `term`, when
   /// everything that those leaders committed has been applied.
   mutating func takeForwarded(before term: UInt64) -> [Request] {

@@ -118,6 +118,9 @@ extension Replica {
 
   public mutating func transferLeadership(to member: UInt64) { raft.transferLeadership(to: member) }
 
+  /// The request that this member forwarded to a leader with this ID, if it still waits.
+  public func forwardedRequest(_ id: UInt64) -> Request? { requests.forwardedRequest(id) }
+
   /// Removes the request for an entry that this member forwarded to a leader, by the ID in the entry.
   public mutating func takeForwarded(_ id: UInt64) -> Request? { requests.takeForwarded(id) }
 

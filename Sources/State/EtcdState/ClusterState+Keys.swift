@@ -2,7 +2,7 @@ import EtcdAPI
 import MVCC
 
 extension ClusterState {
-  mutating func put(_ request: PutRequest, checkingLease: Bool) throws(EtcdError) -> PutResponse {
+  mutating func put(_ request: PutRequest, checkingLease: Bool, returnsKeys: Bool) throws(EtcdError) -> PutResponse {
     if checkingLease { try checkLease(request.lease) }
     var lease = request.lease
     var response = PutResponse()
@@ -19,16 +19,16 @@ extension ClusterState {
         request.value.withUnsafeBytes { store.put(key: key, value: $0, lease: lease) }
       }
     }
-    if request.prevKv, let previous = change.previous { response.prevKv = KeyValue(previous) }
+    if request.prevKv, returnsKeys, let previous = change.previous { response.prevKv = KeyValue(previous) }
     response.header.revision = store.readRevision
     return response
   }
 
-  mutating func deleteRange(_ request: DeleteRangeRequest) -> DeleteRangeResponse {
+  mutating func deleteRange(_ request: DeleteRangeRequest, returnsKeys: Bool) -> DeleteRangeResponse {
     let changes = store.delete(KeyRange(key: request.key, rangeEnd: request.rangeEnd))
     var response = DeleteRangeResponse()
     response.deleted = Int64(changes.count)
-    if request.prevKv { response.prevKvs = changes.map { KeyValue($0.previous!) } }
+    if request.prevKv, returnsKeys { response.prevKvs = changes.map { KeyValue($0.previous!) } }
     response.header.revision = store.readRevision
     return response
   }

@@ -21,7 +21,7 @@ extension ClusterState {
     } catch {
       throw EtcdError(error)
     }
-    for key in store.keys(of: request.id) { store.delete(KeyRange(key: key)) }
+    for record in store.records(of: request.id) { store.delete(KeyRange(key: record.withKey { Array($0) })) }
     var response = LeaseRevokeResponse()
     response.header.revision = store.readRevision
     return response

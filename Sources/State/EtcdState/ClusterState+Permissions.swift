@@ -150,7 +150,7 @@ extension ClusterState {
     if !access.isEnabled || id == 0 { return }
     // Skip the per-key checks for administrators, who must pass even with a token of an old auth revision.
     if (try? checkAdministrator(caller)) != nil { return }
-    for key in store.keys(of: id) { try check(right, Data(key), of: caller) }
+    for record in store.records(of: id) { try check(right, record.withKey { Data($0) }, of: caller) }
   }
 
   /// Refuses a token of an older auth revision, and also one of a newer revision, which means this member is behind.

@@ -7,7 +7,7 @@ extension ClusterState {
   /// everything that may fail; performs the operations as one revision.
   ///
   /// `branches` records whether the compares held, for this transaction and each nested one in depth-first order.
-  mutating func txn(_ request: TxnRequest) throws(EtcdError) -> TxnResponse {
+  mutating func txn(_ request: TxnRequest, returnsKeys: Bool) throws(EtcdError) -> TxnResponse {
     var branches: [Bool] = []
     chooseBranches(request, into: &branches)
     var remainingBranches = branches[...]
@@ -18,7 +18,7 @@ extension ClusterState {
     let rollbackStore = hasPutThatKeepsOldData ? store : nil
     remainingBranches = branches[...]
     do throws(EtcdError) {
-      var response = try perform(request, branches: &remainingBranches)
+      var response = try perform(request, branches: &remainingBranches, returnsKeys: returnsKeys)
       response.header.revision = store.readRevision
       return response
     } catch {
@@ -30,7 +30,7 @@ extension ClusterState {
   /// Performs a read-only transaction without changing the state.
   public func readOnlyTxn(_ request: TxnRequest) throws(EtcdError) -> TxnResponse {
     var copy = self
-    return try copy.txn(request)
+    return try copy.txn(request, returnsKeys: true)
   }
 
   // MARK: Compares
@@ -43,7 +43,7 @@ extension ClusterState {
     }
   }
 
-  private func holds(_ compare: Compare) -> Bool {
+  func holds(_ compare: Compare) -> Bool {
     guard let records = try? store.range(KeyRange(key: compare.key, rangeEnd: compare.rangeEnd)).records else {
       return false
     }
@@ -95,18 +95,20 @@ extension ClusterState {
   // MARK: Operations
 
   private mutating func perform(
-    _ request: TxnRequest, branches: inout ArraySlice<Bool>
+    _ request: TxnRequest, branches: inout ArraySlice<Bool>, returnsKeys: Bool
   ) throws(EtcdError) -> TxnResponse {
     var response = TxnResponse()
     response.succeeded = branches.removeFirst()
     for operation in response.succeeded ? request.success : request.failure {
       var answer = ResponseOp()
       switch operation.request {
-      case .requestRange(let range): answer.responseRange = try self.range(range)
-      case .requestPut(let put): answer.responsePut = try self.put(put, checkingLease: false)
-      case .requestDeleteRange(let deleteRange): answer.responseDeleteRange = self.deleteRange(deleteRange)
+      // Skipping a range hides no error, because `checkOperations` has checked its revision.
+      case .requestRange(let range): answer.responseRange = returnsKeys ? try self.range(range) : RangeResponse()
+      case .requestPut(let put): answer.responsePut = try self.put(put, checkingLease: false, returnsKeys: returnsKeys)
+      case .requestDeleteRange(let deleteRange):
+        answer.responseDeleteRange = self.deleteRange(deleteRange, returnsKeys: returnsKeys)
       case .requestTxn(let nested):
-        var nestedResponse = try perform(nested, branches: &branches)
+        var nestedResponse = try perform(nested, branches: &branches, returnsKeys: returnsKeys)
         // etcd returns an empty header for a nested transaction.
         nestedResponse.header = ResponseHeader()
         answer.responseTxn = nestedResponse

@@ -48,7 +48,7 @@ public struct ClusterState: Sendable {
   public mutating func cancelCompactions(after revision: Int64) { store.cancelCompactions(after: revision) }
 
   /// The keys attached to a lease, ascending.
-  public func keys(of lease: Int64) -> [Data] { store.keys(of: lease).map { Data($0) } }
+  public func keys(of lease: Int64) -> [Data] { store.records(of: lease).map { $0.withKey { Data($0) } } }
 
   public struct Outcome: Sendable {
     public var reply: Result<ApplyResult, EtcdError>
@@ -57,23 +57,27 @@ public struct ClusterState: Sendable {
   }
 
   /// Applies a command on behalf of a caller. If it fails, the state is unchanged.
-  public mutating func apply(_ command: LogCommand, by caller: Caller) -> Outcome {
+  ///
+  /// - Parameter returnsKeys: false to leave all keys and values out of the reply, which changes nothing else.
+  public mutating func apply(_ command: LogCommand, by caller: Caller, returnsKeys: Bool = true) -> Outcome {
     let reply: Result<ApplyResult, EtcdError>
     do throws(EtcdError) {
-      reply = .success(try perform(command, by: caller))
+      reply = .success(try perform(command, by: caller, returnsKeys: returnsKeys))
     } catch {
       reply = .failure(error)
     }
     return Outcome(reply: reply, changes: store.commit())
   }
 
-  private mutating func perform(_ command: LogCommand, by caller: Caller) throws(EtcdError) -> ApplyResult {
+  private mutating func perform(_ command: LogCommand, by caller: Caller, returnsKeys: Bool) throws(EtcdError)
+    -> ApplyResult
+  {
     try checkAlarms(against: command)
     try checkPermission(for: command, of: caller)
     switch command {
-    case .put(let request): return .put(try put(request, checkingLease: true))
-    case .deleteRange(let request): return .deleteRange(deleteRange(request))
-    case .txn(let request): return .txn(try txn(request))
+    case .put(let request): return .put(try put(request, checkingLease: true, returnsKeys: returnsKeys))
+    case .deleteRange(let request): return .deleteRange(deleteRange(request, returnsKeys: returnsKeys))
+    case .txn(let request): return .txn(try txn(request, returnsKeys: returnsKeys))
     case .compaction(let request): return .compaction(try compact(request))
     case .leaseGrant(let request): return .leaseGrant(try grant(request))
     case .leaseRevoke(let request): return .leaseRevoke(try revoke(request))

@@ -13,7 +13,14 @@ public struct FoundKeys: ResponseWithHeader {
   public var keyCount: Int { records.count }
 
   /// The approximate memory of ``response``.
-  public var memoryByteCount: Int { records.reduce(0) { $0 + 300 + $1.keyCount + (hasValues ? $1.valueCount : 0) } }
+  public var memoryByteCount: Int { byteCount(addingPerKey: 300) }
+
+  /// The approximate size of ``encodedResponse``.
+  public var encodedByteCount: Int { byteCount(addingPerKey: 32) }
+
+  private func byteCount(addingPerKey overhead: Int) -> Int {
+    records.reduce(0) { $0 + overhead + $1.keyCount + (hasValues ? $1.valueCount : 0) }
+  }
 
   public var response: RangeResponse {
     var response = RangeResponse()

@@ -19,7 +19,7 @@ extension WatchEvent {
   }
 
   /// An upper estimate of the event's bytes in a message.
-  fileprivate var approximateByteCount: Int {
+  public var approximateByteCount: Int {
     let overhead = 64
     let previousByteCount = previous.map { overhead + $0.keyCount + $0.valueCount } ?? 0
     return overhead + record.keyCount + record.valueCount + previousByteCount
@@ -52,16 +52,16 @@ public final class EventBatch: Sendable {
 
   /// Returns the encoded events, which are cached for the other watches.
   /// - Parameter encode: must produce bytes that can be concatenated, as a repeated protobuf field can.
-  public func encoded(_ encode: ([WatchEvent]) -> [UInt8]) -> [UInt8] {
+  public func encoded(_ encode: ([WatchEvent]) throws -> [UInt8]) rethrows -> [UInt8] {
     guard parts.isEmpty else {
       var bytes: [UInt8] = []
       bytes.reserveCapacity(byteCount)
-      for part in parts { bytes += part.encoded(encode) }
+      for part in parts { bytes += try part.encoded(encode) }
       return bytes
     }
-    return cache.withLock { cache in
+    return try cache.withLock { cache in
       if let cache { return cache }
-      let bytes = encode(events)
+      let bytes = try encode(events)
       cache = bytes
       return bytes
     }

@@ -86,7 +86,8 @@ public struct Record: @unchecked Sendable {
   }
 
   /// The approximate memory of the record, including its allocation's header and its places in the store's trees.
-  public var memoryByteCount: Int { 128 + keyCount + valueCount }
+  public var memoryByteCount: Int { Self.memoryOverhead + keyCount + valueCount }
+  public static var memoryOverhead: Int { 128 }
 
   /// The key's bytes, valid within the closure.
   @inline(__always)

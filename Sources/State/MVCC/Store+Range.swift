@@ -44,15 +44,15 @@ extension Store {
   /// The current record of a key; nil if the key doesn't exist.
   public func current(_ key: UnsafeRawBufferPointer) -> Record? { record(of: key, atResolved: readRevision) }
 
-  /// The keys attached to a lease, ascending.
-  public func keys(of lease: Int64) -> [[UInt8]] {
-    var keys: [[UInt8]] = []
+  /// The records of the keys attached to a lease, ascending by key.
+  public func records(of lease: Int64) -> [Record] {
+    var records: [Record] = []
     leased.forEach(from: (lease, UnsafeRawBufferPointer(start: nil, count: 0))) { record in
       guard record.lease == lease else { return false }
-      keys.append(record.withKey { Array($0) })
+      records.append(record)
       return true
     }
-    return keys
+    return records
   }
 
   /// The number of keys attached to a lease. This is fast for any number.

@@ -32,6 +32,7 @@ extension Store {
           for record in newest where record.lease != 0 {
             record.withKey { key in _ = store.leased.update((record.lease, key)) { _ in record } }
           }
+          store.keyByteCount = newest.reduce(0) { $0 + ($1.isTombstone ? 0 : $1.keyCount) }
           store.heads = RecordTree(sorted: newest)
           store.history = RecordTree(sorted: history)
         }

@@ -60,6 +60,9 @@ extension Store {
         if replaced.lease != 0, replaced.lease != record.lease { leased.remove((replaced.lease, key)) }
       }
       change = Change(record: record, previous: replaced)
+      if record.isTombstone { keyByteCount -= record.keyCount }
+    } else {
+      keyByteCount += record.keyCount
     }
     changes.append(change)
     return change

@@ -119,11 +119,22 @@ extension EtcdError {
     EtcdError(.resourceExhausted, "\(memoryFullText) of \(limit >> 20) MiB", remedy: memoryFullRemedy)
   }
 
-  public static let memoryFullRemedy = "delete keys and run `compact`, or give the node more memory"
+  public static let memoryFullRemedy =
+    "delete keys that you no longer need and run `fix nospace`, or give the node more memory"
 
   public static let responseTooLargeText = "the response is too large to read into memory"
   public static let fewerKeysRemedy =
     "select fewer keys; `export` and a plain `get --prefix` can read any number, because they read in pages"
+
+  /// etch's refusal of a request whose response the node has no memory for.
+  public static let noMemoryForResponse = EtcdError(
+    .resourceExhausted, "the request was refused, because its response doesn't fit in the node's memory",
+    remedy: fewerKeysRemedy)
+
+  /// Like ``noMemoryForResponse``, but found only after the write had been committed.
+  public static let noMemoryAfterWrite = EtcdError(
+    .resourceExhausted, "the request was applied, but its response doesn't fit in the node's memory",
+    remedy: "don't repeat the write; read the earlier values with `get --rev`")
 
   public var isMemoryFull: Bool { message.hasPrefix(Self.memoryFullText) }
 }

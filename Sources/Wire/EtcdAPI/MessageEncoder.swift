@@ -53,6 +53,22 @@ extension Message {
   public func withEncodedBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
     MessageEncoder.withBytes(of: { $0.append(self) }, body)
   }
+
+  /// Encodes a large message. If it fits in `capacity`, no buffer has to grow, which takes several times the memory.
+  public func encoded(capacity: Int) -> [UInt8] {
+    var overflow: [UInt8]?
+    let bytes = [UInt8](unsafeUninitializedCapacity: max(capacity, 1)) { buffer, count in
+      var writer = FieldWriter(start: buffer.baseAddress!, capacity: buffer.count)
+      defer { writer.free() }
+      writer.write(self)
+      if writer.isOnHeap {
+        overflow = Array(UnsafeRawBufferPointer(start: writer.start, count: writer.count))
+      } else {
+        count = writer.count
+      }
+    }
+    return overflow ?? bytes
+  }
 }
 
 extension WatchResponse {

@@ -57,11 +57,13 @@ import Testing
       return gate.decide(command, by: .root)
     }
     let put = LogCommand.put(PutRequest("a", String(repeating: "x", count: 100_000)))
-    for _ in 1...10 {
+    for _ in 1...11 {
+      #expect(Quota(configuration).memoryRefusal(in: state) == nil)
       #expect(decision(on: put) == .admit)
       _ = state.apply(put, by: .root)
     }
     #expect(decision(on: put) == (refuses ? .refuse(.memoryFull(limit: 1 << 20)) : .admit))
+    #expect((Quota(configuration).memoryRefusal(in: state) != nil) == refuses)
     let compaction = LogCommand.compaction(.with { $0.revision = state.store.revision })
     #expect(decision(on: .deleteRange(DeleteRangeRequest("a"))) == .admit && decision(on: compaction) == .admit)
     _ = state.apply(compaction, by: .root)

@@ -30,6 +30,7 @@ public final class RealEtcd: Sendable {
   public let initialCluster: String
   private let folder = TemporaryFolder("etch-etcd")
   private let process = Mutex<RunningProcess?>(nil)
+  private let addressSpaceKiB = Mutex<Int?>(nil)
 
   public var usesTLS: Bool { options.server != nil }
   /// `127.0.0.1:PORT`
@@ -119,9 +120,14 @@ public final class RealEtcd: Sendable {
   public func spawn() throws {
     let program = RealEtcd.program("etcd", release)
     try Peers.need(program != nil, orElse: release.missing)
-    let running = try RunningProcess(program!, arguments, folder: folder)
+    let limiter = addressSpaceKiB.withLock { $0 }.map { ["/bin/sh", "-c", #"ulimit -v \#($0); exec "$0" "$@""#] }
+    let command = (limiter ?? []) + [program!] + arguments
+    let running = try RunningProcess(command[0], Array(command.dropFirst()), folder: folder)
     process.withLock { $0 = running }
   }
+
+  /// Sets `ulimit -v` from the next start on.
+  public func limitMemory(toMiB size: Int) { addressSpaceKiB.withLock { $0 = size << 10 } }
 
   /// Waits until the server serves clients and knows the cluster version.
   public func waitUntilServing() async throws {

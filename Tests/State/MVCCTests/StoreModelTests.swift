@@ -197,7 +197,7 @@ private struct ModelRun {
     #expect(restored.revision == store.revision)
     #expect(try restored.texts() == store.texts())
     #expect(try restored.hash() == store.hash())
-    #expect(restored.keys(of: 1) == store.keys(of: 1))
+    #expect(restored.keys(of: 1) == store.keys(of: 1) && restored.keyByteCount == store.keyByteCount)
     // Sweeping must not change any result.
     var swept = store
     while swept.needsSweep { _ = swept.sweep(visiting: 10) }

@@ -1,27 +1,37 @@
 import EtcdAPI
 import EtcdState
-import Platform
 
 extension EtcdNode {
   public func range(_ request: RangeRequest, by caller: Caller, then: @escaping Completion<RangeResponse>) {
-    find(request, by: caller) { then($0.flatMap(Self.copyIfItFits)) }
+    range(request, by: caller, countsRest: true, then: then)
   }
 
-  private static func copyIfItFits(_ found: FoundKeys) -> Result<RangeResponse, EtcdError> {
-    let size = 2 * found.memoryByteCount  // Printing makes another copy.
-    // Skip the expensive measurement for a response that fits beside a full store.
-    guard size > SizeLimit.heap.bytes / 16, found.keyCount > 1 else { return .success(found.response) }
-    let limit = SizeLimit.remaining()
-    if size <= limit.bytes { return .success(found.response) }
-    return .failure(.tooLarge("the response", for: limit, remedy: EtcdError.fewerKeysRemedy))
-  }
-
-  /// Reads a range like ``range(_:by:then:)``, but doesn't copy the keys into a response.
-  ///
   /// - Parameter countsRest: whether the caller needs the total count to include the keys beyond the request's limit.
-  public func find(
-    _ request: RangeRequest, by caller: Caller, countsRest: Bool = true, then: @escaping Completion<FoundKeys>
+  public func range(
+    _ request: RangeRequest, by caller: Caller, countsRest: Bool, then: @escaping Completion<RangeResponse>
   ) {
+    find(request, by: caller, countsRest: countsRest) { [self] result in
+      switch result {
+      case .failure(let error): then(.failure(error))
+      case .success(let found):
+        respond(then, using: found.memoryToReserve(Self.copiesOfResponse * found.memoryByteCount)) { found.response }
+      }
+    }
+  }
+
+  /// Reads a range like ``range(_:by:then:)``, but encodes the response straight from the store.
+  public func encodedRange(_ request: RangeRequest, by caller: Caller, then: @escaping Completion<[UInt8]>) {
+    find(request, by: caller, countsRest: true) { [self] result in
+      switch result {
+      case .failure(let error): then(.failure(error))
+      case .success(let found):
+        respond(then, using: found.memoryToReserve(found.encodedByteCount)) { found.encodedResponse }
+      }
+    }
+  }
+
+  private func find(_ request: RangeRequest, by caller: Caller, countsRest: Bool, then: @escaping Completion<FoundKeys>)
+  {
     do throws(EtcdError) { try request.validate() } catch { return then(.failure(error)) }
     metrics.countRange()
     let measureAndComplete: Completion<FoundKeys> = { [self, begun = now] result in
@@ -70,8 +80,10 @@ extension EtcdNode {
     _ request: DeleteRangeRequest, by caller: Caller, then: @escaping Completion<DeleteRangeResponse>
   ) {
     do throws(EtcdError) { try request.validate() } catch { return then(.failure(error)) }
-    propose(.deleteRange(request), by: caller, then: then) {
-      if case .deleteRange(let response) = $0 { response } else { nil }
+    reserveReply(to: .deleteRange(request), by: caller, then: then) { [self] demand, then in
+      propose(.deleteRange(request), by: caller, demand: demand, then: then) {
+        if case .deleteRange(let response) = $0 { response } else { nil }
+      }
     }
   }
 
@@ -92,14 +104,20 @@ extension EtcdNode {
         then(result)
       }
       whenCurrent(allowsStale: request.isSerializable, or: measureAndComplete) { [self] in
-        answerInBackground(measureAndComplete) { [metrics] state throws(EtcdError) in
-          let response = try state.readOnlyTxn(request, by: caller)
-          metrics.count(request, response)
-          return response
+        reserveReply(to: .txn(request), by: caller, then: measureAndComplete) { [self] _, then in
+          answerInBackground(then) { [metrics] state throws(EtcdError) in
+            let response = try state.readOnlyTxn(request, by: caller)
+            metrics.count(request, response)
+            return response
+          }
         }
       }
     } else {
-      propose(.txn(request), by: caller, then: then) { if case .txn(let response) = $0 { response } else { nil } }
+      reserveReply(to: .txn(request), by: caller, then: then) { [self] demand, then in
+        propose(.txn(request), by: caller, demand: demand, then: then) {
+          if case .txn(let response) = $0 { response } else { nil }
+        }
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdState
+import MVCC
 
 extension EtcdNode {
   /// Grants a lease. It gets a new ID unless the request has one.
@@ -106,10 +107,13 @@ extension EtcdNode {
       fill(&response.header)
       // `state` is set only if the request asks for the lease's keys. A granted TTL of 0 means that the lease is gone.
       guard let state, response.grantedTtl > 0 else { return then(.success(response)) }
-      let respondWithKeys: @Sendable () -> Void = { [response] in
-        var response = response
-        response.keys = state.keys(of: request.id)
-        then(.success(response))
+      let respondWithKeys: @Sendable () -> Void = { [self, response] in
+        let bytes = state.store.records(of: request.id).reduce(0) { $0 + 100 + $1.keyCount }
+        respond(then, using: Self.copiesOfResponse * bytes) {
+          var response = response
+          response.keys = state.keys(of: request.id)
+          return response
+        }
       }
       let hasManyKeys = state.store.keyCount(of: request.id) > StateMachine.Core.effortLimit
       if hasManyKeys { runtime.run(on: .reads, respondWithKeys) } else { respondWithKeys() }

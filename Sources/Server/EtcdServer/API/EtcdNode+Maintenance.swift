@@ -46,9 +46,12 @@ extension EtcdNode {
       defer { metrics.wholeHashTime.observe(now - begun) }
       try state.checkMaintenance(caller)
       var response = HashResponse()
+      let checkpoint = Checkpoint(state: state, position: position)
+      let claim = try claimMemory(StreamedCheckpoint(checkpoint).size)
+      defer { withExtendedLifetime(claim) {} }
       let file = MemoryFile("the hash")
       do {
-        _ = try Checkpoint(state: state, position: position).write(to: file)
+        _ = try checkpoint.write(to: file)
         response.hash = try BoltReader(file).checksum()
       } catch { throw EtcdError(.internal, "cannot compute the hash", cause: "\(error)") }
       response.header.revision = state.store.revision

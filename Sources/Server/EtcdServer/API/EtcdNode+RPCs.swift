@@ -14,14 +14,17 @@ public final class NodeFunction<Request: Sendable, Response: Sendable>: Sendable
   /// Validates a request before its caller is identified, because etcd reports an invalid request ahead of an invalid
   /// token. `answer` repeats the validation.
   public let validate: Validation
+  /// An upper estimate of a response's encoded size; 0 if no response is large.
+  public let encodedSize: @Sendable (Response) -> Int
 
   fileprivate init(
     _ rpc: RPC<Request, Response>,
     _ function: @escaping @Sendable (EtcdNode) -> (Request, Caller, @escaping EtcdNode.Completion<Response>) -> Void,
-    validate: @escaping Validation = { _, _ in }
+    encodedSize: @escaping @Sendable (Response) -> Int = { _ in 0 }, validate: @escaping Validation = { _, _ in }
   ) {
     method = rpc.method
     answer = { node, request, caller, then in function(node)(request, caller, then) }
+    self.encodedSize = encodedSize
     self.validate = validate
   }
 }
@@ -35,23 +38,26 @@ public protocol AnyNodeFunction: AnyObject, Sendable {
   var method: EtcdMethod { get }
   var answer: @Sendable (EtcdNode, Request, Caller, @escaping EtcdNode.Completion<Response>) -> Void { get }
   var validate: @Sendable (EtcdNode, Request) throws(EtcdError) -> Void { get }
+  var encodedSize: @Sendable (Response) -> Int { get }
 }
 
 extension EtcdNode {
   public static let functions: [any AnyNodeFunction] = [
-    NodeFunction(RPCs.range, EtcdNode.range(_:by:then:)) { _, request throws(EtcdError) in try request.validate() },
-    NodeFunction(RPCs.put, EtcdNode.put(_:by:then:)) { _, request throws(EtcdError) in try request.validate() },
-    NodeFunction(RPCs.deleteRange, EtcdNode.deleteRange(_:by:then:)) { _, request throws(EtcdError) in
-      try request.validate()
-    },
-    NodeFunction(RPCs.txn, EtcdNode.txn(_:by:then:)) { node, request throws(EtcdError) in
-      try request.validate(maxOperations: node.maxTxnOps)
-    },
+    NodeFunction(
+      RPCs.range, EtcdNode.range(_:by:then:), validate: { _, request throws(EtcdError) in try request.validate() }),
+    NodeFunction(
+      RPCs.put, EtcdNode.put(_:by:then:), validate: { _, request throws(EtcdError) in try request.validate() }),
+    NodeFunction(
+      RPCs.deleteRange, EtcdNode.deleteRange(_:by:then:), encodedSize: { $0.encodedSize },
+      validate: { _, request throws(EtcdError) in try request.validate() }),
+    NodeFunction(
+      RPCs.txn, EtcdNode.txn(_:by:then:), encodedSize: { $0.encodedSize },
+      validate: { node, request throws(EtcdError) in try request.validate(maxOperations: node.maxTxnOps) }),
     NodeFunction(RPCs.compact, EtcdNode.compact(_:by:then:)),
 
     NodeFunction(RPCs.leaseGrant, EtcdNode.leaseGrant(_:by:then:)),
     NodeFunction(RPCs.leaseRevoke, EtcdNode.leaseRevoke(_:by:then:)),
-    NodeFunction(RPCs.leaseTimeToLive, EtcdNode.leaseTimeToLive(_:by:then:)),
+    NodeFunction(RPCs.leaseTimeToLive, EtcdNode.leaseTimeToLive(_:by:then:), encodedSize: { $0.encodedSize }),
     NodeFunction(RPCs.leaseLeases, EtcdNode.leaseLeases(_:by:then:)),
 
     NodeFunction(RPCs.memberAdd, EtcdNode.memberAdd(_:by:then:)),

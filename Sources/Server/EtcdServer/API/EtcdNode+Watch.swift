@@ -16,22 +16,24 @@ extension EtcdNode {
   ///
   /// - Parameters:
   ///   - id: the watch ID in its responses.
-  ///   - batchesRevisions: whether to combine several revisions in one response if the reader doesn't keep up.
+  ///   - isRemote: whether the reader sends encoded messages to a client. If that client doesn't keep up, one
+  ///     response combines several revisions.
   public func openWatch(
-    _ request: WatchCreateRequest, id: Int64, by caller: Caller, batchesRevisions: Bool = false
+    _ request: WatchCreateRequest, id: Int64, by caller: Caller, isRemote: Bool = false
   ) throws(EtcdError) -> NodeWatch {
     try checkWatch(request, by: caller)
     var interest = WatchTable.Interest(
       range: request.range, startRevision: request.startRevision, wantsPuts: !request.filters.contains(.noput),
       wantsDeletes: !request.filters.contains(.nodelete), wantsPrevious: request.prevKv)
-    interest.batchesRevisions = batchesRevisions
+    interest.batchesRevisions = isRemote
     let (entry, revision) = try stateMachine.openWatch(interest)
 
     var created = WatchResponse()
     created.header = header(revision: revision)
     created.created = true
     created.watchID = id
-    let watch = NodeWatch(node: self, entry: entry, watchID: id, isFragmented: request.fragment, first: created)
+    let watch = NodeWatch(
+      node: self, entry: entry, watchID: id, isFragmented: request.fragment, isRemote: isRemote, first: created)
     if request.progressNotify { watch.scheduleProgressNotifications() }
     return watch
   }

@@ -1,6 +1,7 @@
 import EtcdAPI
 import EtcdState
 import MVCC
+import Platform
 import Synchronization
 
 /// An open watch. Its reader asks for one response after another, and is woken when there may be more.
@@ -13,6 +14,8 @@ public final class NodeWatch: Sendable {
   fileprivate let entry: WatchTable.ID
   public let watchID: Int64
   private let isFragmented: Bool
+  /// Whether the reader takes encoded messages, which watches share, rather than copies of the events.
+  private let isRemote: Bool
   private let state: Mutex<State>
 
   private struct State {
@@ -38,9 +41,14 @@ public final class NodeWatch: Sendable {
   public struct Message: Sendable {
     fileprivate var head: WatchResponse
     fileprivate var batch: EventBatch?
+    /// The memory for ``response``.
+    fileprivate var claim: MemoryBudget.Claim?
 
     /// True if the watch ends with this message.
     public var isLast: Bool { head.canceled }
+
+    /// Why the server ends the watch with this message.
+    public var endReason: EtcdError { head.compactRevision > 0 ? .compacted : .noMemoryForResponse }
 
     public var eventCount: Int { batch?.events.count ?? head.events.count }
 
@@ -57,18 +65,12 @@ public final class NodeWatch: Sendable {
 
     /// The encoded head and events, separately, if the events are too large to copy for each watch; otherwise nil.
     public var encodedParts: (head: [UInt8], events: [UInt8])? {
-      guard let batch, batch.byteCount > 64 << 10, let encodedEvents else { return nil }
+      guard let batch, batch.isLarge, let encodedEvents else { return nil }
       return (serialized(head), encodedEvents)
     }
 
     /// The encoded events. The batch caches them for all watches that share it.
-    fileprivate var encodedEvents: [UInt8]? {
-      batch?.encoded { events in
-        var response = WatchResponse()
-        response.events = events.map(Event.init)
-        return serialized(response)
-      }
-    }
+    private var encodedEvents: [UInt8]? { batch?.encoded { $0.encoded } }
   }
 
   public enum Next: Sendable {
@@ -81,11 +83,12 @@ public final class NodeWatch: Sendable {
     case ended
   }
 
-  init(node: EtcdNode, entry: WatchTable.ID, watchID: Int64, isFragmented: Bool, first: WatchResponse) {
+  init(node: EtcdNode, entry: WatchTable.ID, watchID: Int64, isFragmented: Bool, isRemote: Bool, first: WatchResponse) {
     self.node = node
     self.entry = entry
     self.watchID = watchID
     self.isFragmented = isFragmented
+    self.isRemote = isRemote
     self.state = Mutex(State(ready: [Message(head: first)]))
   }
 
@@ -100,14 +103,14 @@ public final class NodeWatch: Sendable {
     case .delivery(.events(let batch, let revision)) where batch.isSlowToEncode:
       state.withLock { $0.largeDelivery = .events(batch, revision: revision) }
       return .behind
-    case .delivery(let delivery) where !isFragmented:
-      updateState(after: delivery, queueing: [])
-      return .response(message(for: delivery))
     case .delivery(let delivery):
-      var messages = self.messages(for: delivery)
-      let first = messages.removeFirst()
-      updateState(after: delivery, queueing: messages)
-      return .response(first)
+      let whole = message(for: delivery)
+      guard isFragmented || whole.batch?.isLarge == true else {
+        updateState(after: whole, queueing: [])
+        return .response(whole)
+      }
+      queue(whole)
+      return poll()
     }
   }
 
@@ -116,14 +119,13 @@ public final class NodeWatch: Sendable {
     let largeDelivery = state.withLock { $0.largeDelivery }
     let delivery = largeDelivery ?? node.stateMachine.replayWatch(entry) { state.withLock { $0.isReplaying = true } }
     defer { state.withLock { ($0.isReplaying, $0.largeDelivery) = (false, nil) } }
-    if let delivery { updateState(after: delivery, queueing: messages(for: delivery)) }
+    if let delivery { queue(message(for: delivery)) }
   }
 
-  /// Runs ``replay()`` on another thread, and also encodes the events there to spare the event loop.
+  /// Runs ``replay()`` on another thread.
   public func replay(then: @escaping @Sendable () -> Void) {
     node.runtime.run(on: .reads) { [self] in
       replay()
-      for message in state.withLock({ $0.ready }) { _ = message.encodedEvents }  // Fills the batch's cache.
       then()
     }
   }
@@ -167,19 +169,47 @@ public final class NodeWatch: Sendable {
 
   // MARK: Helpers
 
-  private func updateState(after delivery: WatchDelivery, queueing messages: [Message]) {
+  private func updateState(after last: Message, queueing messages: [Message]) {
     state.withLock { state in
       if !messages.isEmpty { state.ready += messages }
-      switch delivery {
-      case .events: state.hadEvents = true
-      case .compacted: state.isEnded = true
-      case .progress: break
-      }
+      if last.batch != nil { state.hadEvents = true }
+      if last.isLast { state.isEnded = true }
     }
   }
 
-  private func messages(for delivery: WatchDelivery) -> [Message] {
-    let whole = message(for: delivery)
+  /// Queues a message, or its fragments. If the events don't fit in memory, ends the watch rather than skip them.
+  private func queue(_ whole: Message) {
+    do {
+      updateState(after: whole, queueing: try fragments(of: whole).map(prepared))
+    } catch {
+      var end = Message(head: whole.head)
+      // Omit the revision, so that no client resumes after events that it hasn't received.
+      end.head.header.revision = 0
+      end.head.canceled = true
+      end.head.cancelReason = """
+        the events from revision \(whole.batch?.events.first?.record.modRevision ?? 0) don't fit in the node's memory; \
+        read the keys, and watch again from there
+        """
+      updateState(after: end, queueing: [end])
+    }
+  }
+
+  /// Encodes large events for a remote reader, unless another watch has, or reserves memory for a local reader's copy.
+  private func prepared(_ message: Message) throws -> Message {
+    guard let batch = message.batch, batch.isLarge else { return message }
+    var message = message
+    if isRemote {
+      _ = try batch.encoded { events in
+        withExtendedLifetime(try node.claimMemory(events.encodedSize)) { events.encoded }
+      }
+    } else {
+      let bytesPerCopiedEvent = 400
+      message.claim = try node.claimMemory(batch.events.encodedSize + batch.events.count * bytesPerCopiedEvent)
+    }
+    return message
+  }
+
+  private func fragments(of whole: Message) -> [Message] {
     guard isFragmented, let batch = whole.batch else { return [whole] }
     var fragments = batch.fragments(of: node.maxMessageSize).map { Message(head: whole.head, batch: $0) }
     for index in fragments.indices.dropLast() { fragments[index].head.fragment = true }
@@ -215,7 +245,21 @@ extension EtcdNode {
   }
 }
 
+extension [WatchEvent] {
+  /// An upper estimate of the size of ``encoded``.
+  fileprivate var encodedSize: Int { reduce(0) { $0 + $1.approximateByteCount } }
+
+  /// The `events` field of a `WatchResponse`. Only one event at a time is copied out of the store.
+  fileprivate var encoded: [UInt8] {
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(encodedSize)
+    for event in self { MessageEncoder.withBytes(of: { $0.append(Event(event), asField: 11) }) { bytes += $0 } }
+    return bytes
+  }
+}
+
 extension EventBatch {
+  fileprivate var isLarge: Bool { byteCount > MemoryBudget.smallBytes }
   fileprivate var isSlowToEncode: Bool { events.count > StateMachine.Core.effortLimit || byteCount > 4 << 20 }
 }
 

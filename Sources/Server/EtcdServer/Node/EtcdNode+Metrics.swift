@@ -27,6 +27,14 @@ extension EtcdNode {
     ) { node in
       Double(node.stateMachine.authRevision)
     }
+    register(.gauge, "etch_store_memory_bytes", "The memory of the keys, their history and the leases.") { node in
+      Double(node.stateMachine.memoryInUse)
+    }
+    register(
+      .gauge, "etch_store_memory_limit_bytes", "The memory at which writes are refused, or -1 if they never are."
+    ) { node in
+      Double(node.memoryLimit ?? -1)
+    }
     registerStoreMetrics()
     registerWatchMetrics()
     registerCheckpointMetrics()

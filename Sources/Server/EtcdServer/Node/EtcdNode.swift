@@ -86,38 +86,44 @@ public final class EtcdNode: Sendable {
   ///
   /// - Parameter term: when given, the command may be proposed only while this member leads in that term.
   func propose(
-    _ command: LogCommand, by caller: Caller, leadingIn term: UInt64? = nil, then: @escaping Completion<ApplyResult>
+    _ command: LogCommand, by caller: Caller, leadingIn term: UInt64? = nil, demand: ReplyDemand = .small,
+    then: @escaping Completion<ApplyResult>
   ) {
     let then: Completion<ApplyResult> = { [metrics, runtime, operation = command.operation, begun = now] result in
       metrics.count(request: operation, result, took: runtime.now - begun)
       then(result)
     }
-    guard let replicator else { return proposeInMemory(command, by: caller, then: then) }
+    guard let replicator else { return proposeInMemory(command, by: caller, demand: demand, then: then) }
     if let directoryLoss {
       // Refuse writes while the data directory is gone. Allow logins, which a client may need to save a snapshot.
       guard case .authenticate = command else { return then(.failure(directoryLoss)) }
     }
-    replicator.submit(Proposal(id: nextID(), command: command, caller: caller, term: term, completion: then))
+    replicator.submit(
+      Proposal(id: nextID(), command: command, caller: caller, term: term, demand: demand, completion: then))
   }
 
   /// Applies a quick write at once. Queues a slow write, and any write behind it, so that no event loop is blocked.
-  private func proposeInMemory(_ command: LogCommand, by caller: Caller, then: @escaping Completion<ApplyResult>) {
+  private func proposeInMemory(
+    _ command: LogCommand, by caller: Caller, demand: ReplyDemand, then: @escaping Completion<ApplyResult>
+  ) {
     if queuedWrites.load(ordering: .relaxed) == 0, !stateMachine.takesLong(CollectionOfOne(command)) {
-      return then(admitAndApplyInMemory(command, by: caller))
+      return then(admitAndApplyInMemory(command, by: caller, demand: demand))
     }
     queuedWrites.add(1, ordering: .relaxed)
     runtime.run(on: .commit) { [self] in
-      let result = admitAndApplyInMemory(command, by: caller)
+      let result = admitAndApplyInMemory(command, by: caller, demand: demand)
       queuedWrites.subtract(1, ordering: .relaxed)
       then(result)
     }
   }
 
   /// Checks a command against the quota, and applies it on the calling thread.
-  func admitAndApplyInMemory(_ command: LogCommand, by caller: Caller) -> Result<ApplyResult, EtcdError> {
+  func admitAndApplyInMemory(_ command: LogCommand, by caller: Caller, demand: ReplyDemand = .small) -> Result<
+    ApplyResult, EtcdError
+  > {
     switch stateMachine.decide(command, by: caller) {
-    case .admit: applyInMemory([AppliedEntry(command: command, caller: caller)])[0]
-    case .refuse(let error): .failure(error)
+    case .admit: applyInMemory([AppliedEntry(command: command, caller: caller, demand: demand)])[0]
+    case .refuse(let error): .failure(stateMachine.reporting(error))
     case .raiseAlarm:  // The command exceeds the quota: apply the NOSPACE alarm instead, and fail the command.
       applyInMemory([AppliedEntry(command: stateMachine.quotaAlarm(), caller: .root)])[0]
         .flatMap { _ in .failure(.noSpace(stateMachine.quota)) }
@@ -134,10 +140,10 @@ public final class EtcdNode: Sendable {
   /// Proposes a command, and completes the header of the response.
   /// - Parameter response: takes the response out of the result; nil if the result is of another kind.
   func propose<Response: ResponseWithHeader>(
-    _ command: LogCommand, by caller: Caller, then: @escaping Completion<Response>,
+    _ command: LogCommand, by caller: Caller, demand: ReplyDemand = .small, then: @escaping Completion<Response>,
     response: @escaping @Sendable (ApplyResult) -> Response?
   ) {
-    propose(command, by: caller) { [self] result in
+    propose(command, by: caller, demand: demand) { [self] result in
       then(
         result.map {
           guard var response = response($0) else {

@@ -8,17 +8,19 @@ final class Proposal: Identifiable, Sendable {
   let caller: Caller
   /// When given, the command may be proposed only while this member leads in that term.
   let term: UInt64?
+  let demand: ReplyDemand
   /// Called once, on any thread.
   let completion: EtcdNode.Completion<ApplyResult>
 
   init(
-    id: UInt64, command: LogCommand, caller: Caller, term: UInt64? = nil,
+    id: UInt64, command: LogCommand, caller: Caller, term: UInt64? = nil, demand: ReplyDemand = .small,
     completion: @escaping EtcdNode.Completion<ApplyResult>
   ) {
     self.id = id
     self.command = command
     self.caller = caller
     self.term = term
+    self.demand = demand
     self.completion = completion
   }
 

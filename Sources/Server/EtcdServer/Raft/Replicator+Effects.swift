@@ -239,11 +239,14 @@ extension Replicator.Worker {
     for item in committed {
       let position = LogPosition(index: item.entry.index, term: item.entry.term)
       if let proposal = item.request {
-        entries.append(AppliedEntry(position: position, command: proposal.command, caller: proposal.caller))
+        entries.append(
+          AppliedEntry(position: position, command: proposal.command, caller: proposal.caller, demand: proposal.demand))
       } else if stateMachine.configuration.dropsV2Keys, item.entry.isClientWriteToV2Store {
         entries.append(AppliedEntry(position: position))
       } else {
-        entries.append(try AppliedEntry(item.entry, hashingPasswordsWith: hash))
+        var entry = try AppliedEntry(item.entry, hashingPasswordsWith: hash)
+        if let forwarded = entry.requestID.flatMap(replica.forwardedRequest) { entry.demand = forwarded.demand }
+        entries.append(entry)
       }
     }
     return entries

@@ -301,7 +301,7 @@ final class Replicator: Sendable {
       case .admit:
         admitted.entries.append(entries[index])
         admitted.proposals.append(proposals[index])
-      case .refuse(let error): proposals[index].completion(.failure(error))
+      case .refuse(let error): proposals[index].completion(.failure(stateMachine.reporting(error)))
       case .raiseAlarm:
         let alarm = proposals[index].raisingAlarm(in: stateMachine)
         guard let entry = try? alarm.entry(in: stateMachine) else {

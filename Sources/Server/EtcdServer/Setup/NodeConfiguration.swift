@@ -65,6 +65,8 @@ public struct NodeConfiguration: Sendable {
   public var quotaBackendBytes: Int64 = 0
   /// The memory for this node's keys and log, in bytes. It limits writes only if ``quotaBackendBytes`` is 0.
   public var memoryBytes = SizeLimit.store.bytes
+  /// Decides whether a response or a watch's events fit in memory.
+  var responseMemory = MemoryBudget.process
   /// The largest size of a request in the log, in bytes.
   public var maxRequestBytes = 1_572_864
   /// The largest number of operations in a transaction, with its nested ones.

@@ -35,6 +35,7 @@ public final class NodeMetrics: Sendable {
   let failedRangeTime: Histogram
   let logBytes: Gauge
   let failedProposals: Counter
+  let oversizedResponses: Counter
   let pendingProposals: Gauge
   let slowApplies: Counter
   let hashTime: Histogram
@@ -116,6 +117,8 @@ public final class NodeMetrics: Sendable {
     logBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes appended to the write-ahead log.")
     failedProposals = registry.counter(
       "etcd_server_proposals_failed_total", "The number of proposals that were rejected or abandoned.")
+    oversizedResponses = registry.counter(
+      "etch_oversized_responses_total", "Responses and watches that were refused, because they don't fit in memory.")
     pendingProposals = registry.gauge(
       "etcd_server_proposals_pending", "Proposals waiting to be accepted by Raft.")
     slowApplies = registry.counter(

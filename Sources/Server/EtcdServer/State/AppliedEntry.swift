@@ -2,6 +2,16 @@ import EtcdAPI
 import EtcdState
 import SwiftProtobuf
 
+/// What the caller of a command needs of its reply.
+enum ReplyDemand: Sendable {
+  /// Nobody waits on this member: the entry is replayed, or another member has proposed it.
+  case none
+  /// The reply has at most one key.
+  case small
+  /// Memory is reserved for a reply of this many bytes.
+  case reserved(Int)
+}
+
 /// An entry of the log as the state machine applies it.
 package struct AppliedEntry: Sendable {
   /// Nil on an in-memory node, which has no log. The entry then takes the next index.
@@ -9,6 +19,7 @@ package struct AppliedEntry: Sendable {
   /// The command; nil for an entry that changes nothing, such as a new leader's empty entry.
   package var command: LogCommand?
   package var caller = Caller.anonymous
+  var demand = ReplyDemand.small
   /// Identifies the request that the entry was proposed for.
   var requestID: UInt64?
   /// True if the entry only announces a downgrade of the cluster. It changes no data.
@@ -32,7 +43,7 @@ extension AppliedEntry {
   /// Decodes an entry of the log.
   /// - Parameter hash: hashes a password that the entry has in clear text.
   package init(_ entry: RaftEntry, hashingPasswordsWith hash: (String) throws(EtcdError) -> [UInt8]) throws(EtcdError) {
-    self.init(position: LogPosition(index: entry.index, term: entry.term))
+    self.init(position: LogPosition(index: entry.index, term: entry.term), demand: .none)
     switch entry.type {
     case .entryNormal:
       if entry.data.isEmpty { return }

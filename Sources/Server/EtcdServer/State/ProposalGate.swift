@@ -1,5 +1,6 @@
 import EtcdAPI
 import EtcdState
+import MVCC
 
 /// Decides which commands of a batch go into the log. Call ``decide(_:by:)`` for each command in order.
 struct ProposalGate {
@@ -12,8 +13,8 @@ struct ProposalGate {
 
   private let quota: Quota
   private var size: Int64
-  /// The size at which the memory is full.
-  private var sizeAtMemoryLimit = Int64.max
+  /// The memory that is left, and the store to measure commands by; nil if the memory is no concern.
+  private var memory: (room: Int, store: Store)?
   private var hasNoSpaceAlarm: Bool
   /// The state to check permissions against before proposing. Usually nil, because applying a command checks them.
   private let permissions: ClusterState?
@@ -22,9 +23,10 @@ struct ProposalGate {
   init(_ quota: Quota, size: Int64, _ state: borrowing ClusterState) {
     self.quota = quota
     self.size = size
-    // The data needs less than eight times its size in memory, so a smaller database has room for any batch.
-    if size > quota.memoryLimit / 8, quota.limitsMemory(of: state.membership) {
-      sizeAtMemoryLimit = size + quota.memoryRoom(in: state)
+    let used = Quota.memoryInUse(by: state)
+    // A nearly empty node has room for any batch, whose requests are in memory already.
+    if used > quota.memoryLimit / 8, quota.limitsMemory(of: state.membership) {
+      memory = (quota.memoryLimit - used, state.store)
     }
     hasNoSpaceAlarm = state.alarms.contains(.nospace)
     // After an alarm, etcd up to 3.5 applies commands without checking permissions. A forbidden command must then stay
@@ -40,7 +42,13 @@ struct ProposalGate {
     if cost > 0, hasNoSpaceAlarm { return .refuse(quota.limit == nil ? EtcdError.noSpace : .noSpace(quota)) }
     do throws(EtcdError) { try permissions?.checkPermission(for: command, of: caller) } catch { return .refuse(error) }
     guard let limit = quota.limit, cost > 0 else { return .admit }
-    if size + cost > sizeAtMemoryLimit { return .refuse(.memoryFull(limit: quota.memoryLimit)) }
+    if let (room, store) = memory {
+      let needed = Quota.memoryCost(of: command, in: store)
+      guard room > 0, needed <= room + quota.memoryTolerance else {
+        return .refuse(.memoryFull(limit: quota.memoryLimit))
+      }
+      memory?.room -= needed
+    }
     if size + cost < limit {
       size += cost
       return .admit

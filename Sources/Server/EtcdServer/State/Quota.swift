@@ -1,6 +1,7 @@
 import EtcdAPI
 import EtcdState
 import Logging
+import MVCC
 
 /// Limits the size of the database by etcd's rule (server/etcdserver/quota.go).
 ///
@@ -18,8 +19,10 @@ struct Quota: Sendable {
   let memoryLimit: Int
   private let isEmbedded: Bool
 
-  /// The memory that deleting a key takes until the next compaction.
-  private static let bytesPerDeletion = 200
+  /// The memory that deleting a key takes until the next compaction, apart from a copy of the key.
+  private static let bytesPerDeletion = 180
+  /// The memory of a lease in the tables of grants and deadlines, while they grow and a checkpoint holds a copy.
+  private static let bytesPerLease = 512
   /// The memory for writing a checkpoint, and for reading a WAL file at a restart. It doesn't shrink with the store.
   private static let bytesForFiles = 40 << 20
 
@@ -39,21 +42,72 @@ struct Quota: Sendable {
     memoryLimit != .max && (isEmbedded || membership.members.count == 1)
   }
 
-  /// The bytes that writes may still add, while leaving enough to delete every key.
-  func memoryRoom(in state: borrowing ClusterState) -> Int64 {
-    Int64(memoryLimit - state.store.memoryByteCount - state.store.keyCount * Self.bytesPerDeletion)
+  /// The memory of the keys, their history and the leases, with enough to delete every key.
+  static func memoryInUse(by state: borrowing ClusterState) -> Int {
+    state.store.memoryByteCount + state.store.keyCount * bytesPerDeletion + state.store.keyByteCount
+      + state.leases.grants.count * bytesPerLease
   }
 
-  /// The error that even a small write would get for lack of memory; nil if there is room.
+  /// How far the last write may go beyond ``memoryLimit``. A node takes any usual write until it is full, and none
+  /// afterwards, so that its health tells whether writes work.
+  var memoryTolerance: Int { max(memoryLimit / 16, 2 << 20) }
+
+  /// The error that every write gets for lack of memory; nil if there is room.
   func memoryRefusal(in state: borrowing ClusterState) -> EtcdError? {
-    limitsMemory(of: state.membership) && memoryRoom(in: state) < 1024 ? .memoryFull(limit: memoryLimit) : nil
+    let isFull = limitsMemory(of: state.membership) && Self.memoryInUse(by: state) >= memoryLimit
+    return isFull ? .memoryFull(limit: memoryLimit) : nil
+  }
+
+  /// The most that a command can add to ``memoryInUse(by:)``.
+  static func memoryCost(of command: LogCommand, in store: Store) -> Int {
+    switch command {
+    case .put(let request): memoryCost(of: request, in: store)
+    case .txn(let request): memoryCost(of: request, in: store)
+    case .leaseGrant: bytesPerLease
+    default: 0
+    }
+  }
+
+  private static func memoryCost(of put: PutRequest, in store: Store) -> Int {
+    let keptValue = put.ignoreValue ? put.key.withUnsafeBytes { store.current($0)?.valueCount } : nil
+    return Record.memoryOverhead + bytesPerDeletion + 2 * put.key.count + (keptValue ?? put.value.count)
+  }
+
+  private static func memoryCost(of txn: TxnRequest, in store: Store) -> Int {
+    func cost(of operations: [RequestOp]) -> Int {
+      operations.reduce(0) { total, operation in
+        switch operation.request {
+        case .requestPut(let put): total + memoryCost(of: put, in: store)
+        case .requestTxn(let nested): total + memoryCost(of: nested, in: store)
+        default: total
+        }
+      }
+    }
+    return max(cost(of: txn.success), cost(of: txn.failure))
   }
 }
 
 extension EtcdNode {
   /// The memory at which this node refuses writes, in bytes; nil if only the quota limits them.
   package var memoryLimit: Int? {
-    stateMachine.quota.limitsMemory(of: stateMachine.membership) ? stateMachine.quota.memoryLimit : nil
+    let quota = stateMachine.quota
+    return quota.limitsMemory(of: stateMachine.membership) ? quota.memoryLimit : nil
+  }
+
+  /// The error that every write gets while the memory is full; otherwise nil.
+  public var memoryRefusal: EtcdError? { stateMachine.memoryRefusal }
+
+  /// Changes ``NodeConfiguration/memoryBytes``, because the process has another node to share its memory with.
+  package func setMemoryBytes(_ bytes: Int) {
+    var configuration = configuration
+    configuration.memoryBytes = bytes
+    stateMachine.quota = Quota(configuration)
+  }
+
+  /// The memory that this node's data takes, and the limit of a node with other settings, if the data exceeds it.
+  package func memoryExcess(under configuration: NodeConfiguration) -> (used: Int, limit: Int)? {
+    let (used, quota) = (stateMachine.memoryInUse, Quota(configuration))
+    return used - quota.memoryTolerance > quota.memoryLimit ? (used, quota.memoryLimit) : nil
   }
 }
 
@@ -97,6 +151,23 @@ extension EtcdError {
 }
 
 extension StateMachine {
+  /// Returns the error of a refused write. If the memory is full, also counts it, and logs that once a minute.
+  func reporting(_ refusal: EtcdError) -> EtcdError {
+    guard refusal.isMemoryFull else { return refusal }
+    metrics.failedProposals.add()
+    let isDue = lastMemoryWarning.withLock { last in
+      if let last, now - last < .seconds(60) { return false }
+      last = now
+      return true
+    }
+    if isDue {
+      logger.warning(
+        "refusing writes, because the memory is full",
+        metadata: ["memory-limit-bytes": "\(quota.memoryLimit)", "remedy": "\(EtcdError.memoryFullRemedy)"])
+    }
+    return refusal
+  }
+
   /// Logs a warning, and returns the NOSPACE alarm command, which is proposed in place of a command over the quota.
   func quotaAlarm() -> LogCommand {
     logger.warning(

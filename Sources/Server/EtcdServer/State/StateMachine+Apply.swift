@@ -8,8 +8,23 @@ struct LongWrite {
   let before: ClusterState  // Retained so that it isn't freed under the lock.
   let after: ClusterState
   let outcome: ClusterState.Outcome
+  let returnsKeys: Bool
   let matches: WatchTable.Matches  // The resulting events for each watch.
   let begun: Duration
+}
+
+extension StateMachine {
+  /// Whether to put keys into an entry's reply. The writes since its proposal may have made the reply too large.
+  func returnsKeys(for entry: AppliedEntry, in state: borrowing ClusterState) -> Bool {
+    switch entry.demand {
+    case .none: return false
+    case .small: return true
+    case .reserved(let reserved):
+      guard let command = entry.command else { return false }
+      let growth = state.memoryByteCount(ofReplyTo: command, by: entry.caller) - reserved
+      return configuration.responseMemory.claim(EtcdNode.copiesOfResponse * growth) != nil
+    }
+  }
 }
 
 extension StateMachine.Core {
@@ -50,7 +65,9 @@ extension StateMachine.Core {
       guard let command = entry.command else { return .success(.none) }
       let keyCount = state.store.keyCount
       let storeBeforeCompaction: Store? = if case .compaction = command { state.store } else { nil }
-      let result = apply(command, by: entry.caller, prepared: prepared, now: begun, afterUnlock: &afterUnlock)
+      let returnsKeys = prepared?.returnsKeys ?? machine.returnsKeys(for: entry, in: state)
+      let result = apply(
+        command, by: entry.caller, returnsKeys: returnsKeys, prepared: prepared, now: begun, afterUnlock: &afterUnlock)
       if let storeBeforeCompaction, case .success = result {
         let revision = state.store.compactedRevision
         afterUnlock.append(Waker { machine.keepHash(of: storeBeforeCompaction, compactedAt: revision) })
@@ -61,6 +78,7 @@ extension StateMachine.Core {
       }
       machine.metrics.count(command, result, took: end - begun, removedKeys: keyCount - state.store.keyCount)
       begun = end
+      if !returnsKeys, case .reserved = entry.demand, case .success = result { return .failure(.noMemoryAfterWrite) }
       return result
     }
     for entry in entries { results.append(result(of: entry)) }
@@ -80,10 +98,11 @@ extension StateMachine.Core {
 
   /// Applies the command of the entry at `position`, and updates watches, leases and tokens.
   private mutating func apply(
-    _ command: LogCommand, by caller: Caller, prepared: LongWrite?, now: Duration, afterUnlock: inout [Waker]
+    _ command: LogCommand, by caller: Caller, returnsKeys: Bool, prepared: LongWrite?, now: Duration,
+    afterUnlock: inout [Waker]
   ) -> Result<ApplyResult, EtcdError> {
     if let prepared { state = prepared.after }
-    let outcome = prepared?.outcome ?? state.apply(command, by: caller)
+    let outcome = prepared?.outcome ?? state.apply(command, by: caller, returnsKeys: returnsKeys)
     if !outcome.changes.isEmpty {
       for id in watches.publish(outcome.changes, at: state.store.revision, prepared: prepared?.matches) {
         if let wake = wakers[id].take() { afterUnlock.append(wake) }

@@ -5,6 +5,7 @@ extension StateMachine {
   /// The mutable state that the state machine's lock protects.
   struct Core: Sendable {
     var state: ClusterState
+    var quota: Quota
     var watches = WatchTable()
     var expiry = ExpiryQueue()
     var tokens: SimpleTokens

@@ -15,13 +15,14 @@ final class StateMachine: Sendable {
   let memberID: UInt64
   let configuration: NodeConfiguration
   let credentials: Credentials
-  let quota: Quota
   let runtime: any NodeRuntime
   let metrics: NodeMetrics
   let logger: Logger
   private let core: Mutex<Core>
   /// Serialises changes of ``Core/state``, so that a long write's copy can't become outdated. Lock it before `core`.
   private let writeLock = Mutex(())
+  /// When the log last said that the memory is full.
+  let lastMemoryWarning = Mutex<Duration?>(nil)
 
   /// - Parameters:
   ///   - position: the last entry that `state` has applied.
@@ -36,10 +37,10 @@ final class StateMachine: Sendable {
     self.runtime = runtime
     self.metrics = metrics
     logger = configuration.logger
-    quota = Quota(configuration)
     credentials = try Credentials(configuration)
     var core = Core(
-      state: state, tokens: SimpleTokens(lifetime: configuration.authTokenTimeToLive), position: position,
+      state: state, quota: Quota(configuration), tokens: SimpleTokens(lifetime: configuration.authTokenTimeToLive),
+      position: position,
       isPrimary: isAlone, commitsAlone: isAlone)
     core.configure(configuration)
     if isAlone {
@@ -72,13 +73,18 @@ extension StateMachine {
     set { core.withLock { $0.areWritesSuspended = newValue } }
   }
 
+  var quota: Quota {
+    get { core.withLock { $0.quota } }
+    set { core.withLock { $0.quota = newValue } }
+  }
+
   /// A new gate, which decides which commands of the next batch go into the log.
-  var proposalGate: ProposalGate { core.withLock { ProposalGate(quota, size: $0.databaseSize, $0.state) } }
+  var proposalGate: ProposalGate { core.withLock { ProposalGate($0.quota, size: $0.databaseSize, $0.state) } }
 
   /// Decides whether to admit a single command that isn't part of a batch.
   func decide(_ command: LogCommand, by caller: Caller) -> ProposalGate.Decision {
     core.withLock { core in
-      var gate = ProposalGate(quota, size: core.databaseSize, core.state)
+      var gate = ProposalGate(core.quota, size: core.databaseSize, core.state)
       return gate.decide(command, by: caller)
     }
   }
@@ -119,6 +125,14 @@ extension StateMachine {
     core.withLock { $0.shortWriteCount(of: commands) } < commands.count
   }
 
+  /// The memory of the reply to a command; nil if measuring it takes too long to do it under the lock.
+  func memoryByteCountIfQuick(ofReplyTo command: LogCommand, by caller: Caller) -> Int? {
+    core.withLock { core in
+      if core.state.effort(of: command) > Core.effortLimit { return nil }
+      return core.state.memoryByteCount(ofReplyTo: command, by: caller)
+    }
+  }
+
   private func applyToCopy(_ entry: AppliedEntry) -> LongWrite? {
     guard let command = entry.command else { return nil }
     let before = core.withLock { core in
@@ -127,9 +141,11 @@ extension StateMachine {
     }
     let begun = now
     var after = before
-    let outcome = after.apply(command, by: entry.caller)
+    let returnsKeys = returnsKeys(for: entry, in: before)
+    let outcome = after.apply(command, by: entry.caller, returnsKeys: returnsKeys)
     let matches = core.withLock { $0.watches }.matches(of: outcome.changes, at: after.store.revision)
-    return LongWrite(before: before, after: after, outcome: outcome, matches: matches, begun: begun)
+    return LongWrite(
+      before: before, after: after, outcome: outcome, returnsKeys: returnsKeys, matches: matches, begun: begun)
   }
 
   /// Replaces the state with a received one.
@@ -157,6 +173,8 @@ extension StateMachine {
   }
   var keyCount: Int { core.withLock { $0.state.store.keyCount } }
   var databaseSize: Int64 { core.withLock { $0.databaseSize } }
+  var memoryInUse: Int { core.withLock { Quota.memoryInUse(by: $0.state) } }
+  var memoryRefusal: EtcdError? { core.withLock { $0.quota.memoryRefusal(in: $0.state) } }
   var alarms: [AlarmMember] { core.withLock { $0.state.alarms.alarms } }
   var membership: Membership { core.withLock { $0.state.membership } }
   var isAuthEnabled: Bool { core.withLock { $0.state.access.isEnabled } }
@@ -225,7 +243,7 @@ extension StateMachine {
       response.raftAppliedIndex = core.position.index
       response.dbSizeInUse = core.databaseSize
       response.errors = core.state.alarms.alarms.map(\.statusText)
-      if let refusal = quota.memoryRefusal(in: core.state) { response.errors.append(refusal.message) }
+      if let refusal = core.quota.memoryRefusal(in: core.state) { response.errors.append(refusal.message) }
       return response
     }
   }

@@ -21,9 +21,9 @@ final class RangeCall: OneRequestCall {
       // As in etcd, an invalid token is reported only for a valid request.
       try request.validate()
       let waiting = WaitingCall(call, router.slowCalls)
-      router.node.find(request, by: try router.caller(of: call)) { result in
+      router.node.encodedRange(request, by: try router.caller(of: call)) { result in
         waiting.logIfSlow(request: request)
-        waiting.finish(encoded: result.map(\.encodedResponse))
+        waiting.finish(encoded: result)
       }
     } catch {
       call.finish(GRPCStatus(error))

@@ -116,8 +116,7 @@ final class RangeStreamCall: OneRequestCall {
     // Count the keys beyond this part only if the client's limit makes it the last part. Counting them for each part
     // could take quadratic time.
     let reachesClientLimit = nextRequest.limit == remainingLimit
-    router.node.find(nextRequest, by: caller, countsRest: reachesClientLimit) { found in
-      let result = found.map(\.response)
+    router.node.range(nextRequest, by: caller, countsRest: reachesClientLimit) { result in
       bound.run { $0.send(result) }
     }
   }
@@ -146,8 +145,8 @@ final class RangeStreamCall: OneRequestCall {
       }
       var response = RangeStreamResponse()
       response.rangeResponse = found
-      let message = response.withEncodedBytes { ByteBuffer(bytes: $0) }
-      call.send(message)
+      let message = response.encoded(capacity: found.encodedSize)
+      call.send(keeping: message)
       if isLast {
         nextRequest = nil
         return call.finish()
@@ -155,8 +154,11 @@ final class RangeStreamCall: OneRequestCall {
       sentCount += count
       // Continue with the smallest key after the last one sent.
       request.key = found.kvs.last!.key + [0]
-      request.limit = min(Self.limit(after: request.limit, size: message.readableBytes), remainingLimit)
+      request.limit = min(Self.limit(after: request.limit, size: message.count), remainingLimit)
       nextRequest = request
+      readNext()
+    } catch  where error.is(.noMemoryForResponse) && request.limit > 1 {
+      nextRequest?.limit /= 2  // The values have become larger than those of the earlier parts.
       readNext()
     } catch {
       nextRequest = nil

@@ -3,6 +3,7 @@ import EtcdServer
 import EtcdState
 import GRPCWire
 import NIOCore
+import Platform
 import SwiftProtobuf
 
 /// A call with one request and one response.
@@ -32,12 +33,17 @@ final class UnaryCall<Function: AnyNodeFunction>: OneRequestCall {
       }
       let waiting = WaitingCall(call, router.slowCalls)
       let isRead = function.method.effect == .reads
-      function.answer(router.node, request, caller) { result in
+      function.answer(router.node, request, caller) { [function] result in
         waiting.logIfSlow(request: request)
+        // Encode many keys at once, while the node still reserves the memory for them.
+        if case .success(let response) = result, case let size = function.encodedSize(response),
+          size > MemoryBudget.smallBytes
+        {
+          return waiting.finish(encoded: .success(response.encoded(capacity: size)))
+        }
         if waiting.bound.eventLoop.inEventLoop { return waiting.bound.value.finish(result) }
         // Encode a response that may be large on this thread, so that it doesn't block the event loop.
-        let mayBeLarge = isRead || waiting.hasTakenLong  // A slow write may return many previous values.
-        guard mayBeLarge else { return waiting.bound.run { $0.finish(result) } }
+        guard isRead else { return waiting.bound.run { $0.finish(result) } }
         waiting.finish(encoded: result.map { $0.withEncodedBytes { Array($0) } })
       }
     } catch {

@@ -13,8 +13,6 @@ struct WaitingCall: Sendable {
     self.slowCalls = slowCalls
   }
 
-  var hasTakenLong: Bool { .now() - begun > .milliseconds(50) }
-
   func logIfSlow(request: some Sendable) {
     guard let slowCalls else { return }
     let took = Duration(.now() - begun)

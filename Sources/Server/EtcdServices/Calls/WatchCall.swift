@@ -87,7 +87,7 @@ final class WatchCall: CallReceiver {
       let caller = try router.caller(of: call)
       try router.node.checkWatch(request, by: caller)
       let watch = try router.node.openWatch(
-        request, id: try chooseID(request.watchID), by: caller, batchesRevisions: true)
+        request, id: try chooseID(request.watchID), by: caller, isRemote: true)
       watches[watch.watchID] = watch
       ready.append(StreamWatch(watch, of: self, awoken))
       monitored?.answered(request, with: .success(watch.watchID))
@@ -202,7 +202,7 @@ final class WatchCall: CallReceiver {
       monitored?.sent(eventCount: count, to: watch.watchID)
       if message.isLast {
         watches[watch.watchID] = nil
-        monitored?.canceled(watch.watchID, because: .compacted)
+        monitored?.canceled(watch.watchID, because: message.endReason)
       } else {
         watch.wake(next.awaken)
       }

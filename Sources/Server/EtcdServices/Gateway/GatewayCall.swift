@@ -3,6 +3,8 @@ import EtcdAPI
 import GRPCWire
 import GoText
 import NIOCore
+import Platform
+import ProtobufWire
 
 /// A call by the gateway, whose response becomes JSON. Used on its event loop only.
 ///
@@ -15,6 +17,8 @@ final class GatewayCall: CallTransport {
   /// The JSON response of a unary call.
   private var reply: ByteBuffer?
   private var hasBegun = false
+  /// Ends the call with an error; nil unless the call is open.
+  private var abort: ((GRPCStatus) -> Void)?
   /// The `send` and `finish` calls that wait while another thread converts a large message; nil at other times.
   private var backlog: [() -> Void]?
 
@@ -32,6 +36,7 @@ final class GatewayCall: CallTransport {
     answer.exchange.onClosed = { bound.value.ended(GRPCStatus(.cancelled, "context canceled")) }
     answer.exchange.onWritable = { bound.value.becameWritable() }
     answer.exchange.onServerWillStop = { bound.value.serverWillStop() }
+    abort = { call.abort($0) }
     guard call.open(router) else {
       return call.finish(GRPCStatus(.unimplemented, "unknown method \(method.name) for service \(method.service)"))
     }
@@ -79,13 +84,28 @@ final class GatewayCall: CallTransport {
     }
     let name = method.response
     guard message.count > Self.largeMessageSize else { return write(Self.json(of: message, as: name)) }
+    guard let claim = MemoryBudget.process.claim(Self.memory(toConvert: message)) else {
+      let isWrite = method.streaming == .unary && method.effect != .reads
+      abort?(GRPCStatus(isWrite ? .noMemoryAfterWrite : .noMemoryForResponse))
+      return false
+    }
     backlog = []
     let bound = NIOLoopBound(self, eventLoop: answer.exchange.eventLoop)
     DispatchQueue.global().async {
       let json = Self.json(of: message, as: name)
-      bound.run { $0.finishConversion(with: json) }
+      bound.run { call in withExtendedLifetime(claim) { call.finishConversion(with: json) } }
     }
     return false
+  }
+
+  /// The memory for parsing a message, writing it as JSON and sending that. Each key adds field names, however small.
+  private static func memory(toConvert message: [UInt8]) -> Int {
+    var fieldCount = 0
+    message.withUnsafeBufferPointer { buffer in
+      var rest = buffer[...]
+      while !rest.isEmpty, UnsafeProtobufField(from: &rest) != nil { fieldCount += 1 }
+    }
+    return 6 * message.count + 600 * fieldCount
   }
 
   private static func json(of message: [UInt8], as name: String) -> ByteBuffer {
@@ -121,6 +141,7 @@ final class GatewayCall: CallTransport {
 
   func finish(_ status: GRPCStatus, metadata: [(String, String)]) {
     timer?.cancel()
+    abort = nil
     if backlog != nil {
       backlog?.append { [self] in finish(status, metadata: metadata) }
       return

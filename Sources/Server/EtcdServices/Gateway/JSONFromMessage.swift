@@ -13,6 +13,7 @@ struct JSONFromMessage {
   /// - Parameter message: the message's full name.
   static func text(of wire: [UInt8], as message: String) -> [UInt8] {
     var writer = JSONFromMessage()
+    writer.text.reserveCapacity(wire.count / 2 * 3)  // Base64 adds a third.
     writer.appendMessage(wire[...], message)
     return writer.text
   }

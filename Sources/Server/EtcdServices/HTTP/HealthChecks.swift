@@ -75,6 +75,9 @@ struct HealthChecks: Sendable {
     if let alarm = node.alarms.map(\.alarm.name).first(where: { !excluded.contains($0) }) {
       return finish(failure: "ALARM \(alarm)", answer)
     }
+    if !excluded.contains(AlarmType.nospace.name), let refusal = node.memoryRefusal {
+      return finish(failure: refusal.message, answer)
+    }
     let isSerializable = url.values("serializable").first == "true"
     // A storage failure fails a serializable check only if a restart is needed, because liveness probes use that check.
     // After the loss of the data directory, a restart would lose the keys that are now only in memory.

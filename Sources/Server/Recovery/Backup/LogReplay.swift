@@ -99,14 +99,14 @@ struct LogReplay {
     // After a lost or uncommitted entry, skip compactions, which could discard the last revision known to be correct.
     if case .compaction = command, uncommitted != nil || hasLostData { return }
     guard hasLostData else {
-      _ = state.apply(command, by: caller)
+      _ = state.apply(command, by: caller, returnsKeys: false)
       return
     }
     var isUncertain = command.keyOperation?.isConditional ?? false
     // A named user implies that auth was enabled. If its rules are lost, the cluster may have refused this write.
     if case .user = caller, !state.access.isEnabled, command.keyOperation != nil { isUncertain = true }
     if !isUncertain {
-      let outcome = state.apply(command, by: caller)
+      let outcome = state.apply(command, by: caller, returnsKeys: false)
       if !outcome.changes.isEmpty { hasWrittenAfterLoss = true }
       if case .success = outcome.reply { return }
     }
