@@ -53,14 +53,15 @@ struct EmbeddedBoot {
     // A node can later grow into a cluster only if it has no client URLs, because connections can't be moved there.
     case .growing:
       guard try ports.urlsOfSingleNode().isEmpty else { return try await startSingleNode(in: nil) }
-      return try startGrowingNode(ports.nodeConfiguration)
+      return try startGrowingNode(ports.nodeConfiguration.embedded(in: nil, clientURLs: []))
     case .deferredCluster:
       guard try ports.urls(ofNode: 0).isEmpty else { return try await startCluster(of: 1, in: nil) }
       let member = EmbeddedCluster.member(numbered: 1)
-      var configuration = ports.nodeConfiguration
+      var configuration = ports.nodeConfiguration.embedded(in: nil, clientURLs: [])
       configuration.name = member.name
       configuration.peerURLs = member.peerURLs
-      return try startGrowingNode(configuration)
+      configuration.clientURLs = []
+      return try startGrowingNode(configuration, named: member.name)
     case .copy(let source, let folder, let count):
       if let options = source.replay { return try await replay(options, onto: source, in: folder, nodeCount: count) }
       if !source.salvages { try Self.rejectOutdatedDatabase(source.path) }
@@ -122,13 +123,15 @@ struct EmbeddedBoot {
   }
 
   /// Starts a standalone in-memory node that can later become the first member of a cluster.
-  private func startGrowingNode(_ configuration: NodeConfiguration) throws -> LocalNodes.Node {
-    let growing = GrowingNode(try EtcdNode.boot(configuration.embedded(in: nil, clientURLs: [])))
+  private func startGrowingNode(_ configuration: NodeConfiguration, named name: String? = nil) throws -> LocalNodes.Node
+  {
+    let growing = GrowingNode(try EtcdNode.boot(configuration), named: name)
     keepUntilExit(growing)
     var node = LocalNodes.Node(growing)
-    node.growIntoCluster = {
+    node.growIntoCluster = { finalCount in
       try await growing.grow { standalone in
         var configuration = clusterConfiguration(of: 1, in: nil, copying: try Backup(of: standalone))
+        try configuration.checkRoom(forDataOf: standalone, on: finalCount)
         configuration.initialMembers = [standalone.initialMember]
         return try await EmbeddedCluster.boot(configuration)
       }

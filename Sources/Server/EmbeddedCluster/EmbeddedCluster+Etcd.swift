@@ -13,6 +13,9 @@ extension EmbeddedCluster: Etcd {
   ) async throws(EtcdError) -> Response {
     let function = EtcdNode.function(for: rpc)
     let begin: CallStart<Response> = { node, then in function.answer(node, request, .root, then) }
+    if request is MemberAddRequest, let node = try? anyRunningNode().node {
+      try configuration.checkRoom(forDataOf: node, on: registry.read(\.membership.members.count) + 1)
+    }
     let isSerializableRead = (request as? RangeRequest)?.serializable ?? false
     if let endpoint {
       let isKVCall = rpc.method.service == RPCs.range.method.service

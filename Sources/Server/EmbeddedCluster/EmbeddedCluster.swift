@@ -1,7 +1,6 @@
 import DiskIO
 import EtcdAPI
 import EtcdServer
-import Platform
 import Synchronization
 
 /// Several real nodes in this process, on a network whose faults can be controlled. Clients use it as an `Etcd`, and
@@ -130,17 +129,6 @@ public final class EmbeddedCluster: Sendable {
   /// The URLs at which other processes reach the nodes.
   public var urls: [String] { registry.read { state in state.slots.flatMap { $0.process?.urls ?? [] } } }
 
-  /// One node's part of the memory.
-  private func share(of memory: Int) -> Int {
-    // Each further node has five threads, whose stacks of 8 MiB count in full against `ulimit`.
-    let countsStacks = min(ResourceLimit.addressSpace.current, ResourceLimit.dataSize.current) < Int.max
-    let stacks = countsStacks ? (nodeCount - 1) * (40 << 20) : 0
-    // Without a directory, the memory also holds the WAL and the database file.
-    let copiesPerNode = configuration.folder == nil ? 3 : 1
-    // `memory` is three quarters of the heap. The estimate of the stacks is too rough to refuse the first few MiB.
-    return max((memory - stacks / 4 * 3) / (nodeCount * copiesPerNode), min(memory, 8 << 20))
-  }
-
   /// Starts the node in a slot.
   func launch(_ name: String, _ bootstrap: ClusterBootstrap, peerURLs: [String]? = nil) async throws(EtcdError) {
     guard let number = registry.read({ $0[name]?.number }) else { return }
@@ -152,7 +140,9 @@ public final class EmbeddedCluster: Sendable {
     node.clientURLs = urls
     node.publishesAttributes = true
     node.bootstrap = bootstrap
-    node.memoryBytes = share(of: node.memoryBytes)
+    node.memoryBytes = configuration.memoryShare(among: nodeCount)
+    // The running nodes may have started with a larger share, when there were fewer.
+    for process in registry.read({ $0.slots.compactMap(\.process) }) { process.node.setMemoryBytes(node.memoryBytes) }
     let process = try await NodeProcess(
       node, on: folder.disk, network, runtime, openPorts: configuration.openPorts
     ) { [weak self] error in

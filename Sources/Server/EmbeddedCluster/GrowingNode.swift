@@ -6,52 +6,63 @@ import Synchronization
 /// A standalone in-memory node that can become a cluster of one while its callers keep running. It starts standalone
 /// because a cluster needs twice the memory.
 ///
-///     suspend writes --> copy the data into a cluster --> send calls there --> close the node
+///     suspend writes --> copy the data into a cluster --> open the watches and send calls there --> close the node
 ///                                   | fails
 ///                                   +--> resume writes
 public final class GrowingNode: Sendable {
   private enum Stage {
     case standalone(EtcdNode)
-    /// The revision is the last one that the standalone node wrote.
-    case grown(EmbeddedCluster, revision: Int64)
+    case grown(EmbeddedCluster)
 
     var etcd: any Etcd & MetricsSource & StorageFailureSource {
       switch self {
       case .standalone(let node): node
-      case .grown(let cluster, _): cluster
+      case .grown(let cluster): cluster
       }
     }
   }
 
   private let stage: Mutex<Stage>
   private let isClosed = Atomic(false)
+  /// The standalone node's watches that aren't open on the cluster yet. Lock it before `stage`.
+  private let watches = Mutex<[GrowingNodeWatch]>([])
+  private let name: String?
 
-  public init(_ node: EtcdNode) { stage = Mutex(.standalone(node)) }
+  /// - Parameter name: the standalone node's endpoint, if it is to have the same as in the cluster.
+  public init(_ node: EtcdNode, named name: String? = nil) {
+    stage = Mutex(.standalone(node))
+    self.name = name
+  }
 
   private var current: Stage { stage.withLock { $0 } }
 
-  /// The cluster, and the standalone node's last revision; nil while the node is standalone.
-  var successor: (cluster: EmbeddedCluster, revision: Int64)? {
-    if case .grown(let cluster, let revision) = current { (cluster, revision) } else { nil }
-  }
+  private var isStandalone: Bool { if case .standalone = current { true } else { false } }
 
   /// Replaces the node with a cluster. If this throws, nothing has changed. Only one task may call it at a time.
   ///
   /// - Parameter boot: starts a cluster with a copy of the node's data.
   public func grow(by boot: (EtcdNode) async throws -> EmbeddedCluster) async throws -> EmbeddedCluster {
     switch current {
-    case .grown(let cluster, _): return cluster
+    case .grown(let cluster): return cluster
     case .standalone(let node):
       node.suspendWrites()
       do {
         let cluster = try await boot(node)
-        stage.withLock { $0 = .grown(cluster, revision: node.revision) }
+        // Open the watches before the cluster takes any write, which a compaction could otherwise hide from them.
+        while let watch = takeWatch(orSwitchTo: cluster) { await watch.prepare(on: cluster, after: node.revision) }
         await node.close()
         return cluster
       } catch {
         node.resumeWrites()
         throw error
       }
+    }
+  }
+
+  private func takeWatch(orSwitchTo cluster: EmbeddedCluster) -> GrowingNodeWatch? {
+    watches.withLock { watches in
+      if watches.isEmpty { stage.withLock { $0 = .grown(cluster) } }
+      return watches.popLast()
     }
   }
 
@@ -72,7 +83,7 @@ public final class GrowingNode: Sendable {
 }
 
 extension GrowingNode: Etcd {
-  public var endpoints: [String] { current.etcd.endpoints }
+  public var endpoints: [String] { if let name, isStandalone { [name] } else { current.etcd.endpoints } }
 
   public func call<Request: Message, Response: Message>(
     _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
@@ -101,7 +112,16 @@ extension GrowingNode: Etcd {
   public func watch(_ request: WatchCreateRequest) async throws(EtcdError) -> WatchStream {
     try await forward { etcd throws(EtcdError) in
       let stream = try await etcd.watch(request)
-      return etcd is EtcdNode ? GrowingNodeWatch(request, openedAs: stream, on: self).stream : stream
+      guard etcd is EtcdNode else { return stream }
+      let watch = GrowingNodeWatch(request, openedAs: stream)
+      let isInTime = watches.withLock { watches in
+        watches.removeAll { !$0.mayMove }
+        if isStandalone { watches.append(watch) }
+        return isStandalone
+      }
+      if isInTime { return watch.stream }
+      stream.cancel()
+      throw .stopped  // Makes `forward` open the watch on the cluster.
     }
   }
 

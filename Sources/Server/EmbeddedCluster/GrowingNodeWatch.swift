@@ -11,15 +11,15 @@ final class GrowingNodeWatch: Sendable {
     /// False once the watch is on the cluster, or has been cancelled by either side.
     var mayMove = true
     var isProgressRequested = false
+    /// The watch on the cluster, which holds its events until `source` has ended.
+    var successor: Result<WatchStream, EtcdError>?
   }
 
   private let request: WatchCreateRequest
-  private let node: GrowingNode
   private let state: Mutex<State>
 
-  init(_ request: WatchCreateRequest, openedAs source: WatchStream, on node: GrowingNode) {
+  init(_ request: WatchCreateRequest, openedAs source: WatchStream) {
     self.request = request
-    self.node = node
     state = Mutex(State(source: source))
   }
 
@@ -38,21 +38,33 @@ final class GrowingNodeWatch: Sendable {
       }
       return response
     }
-    guard state.withLock({ $0.mayMove }), let (cluster, revision) = node.successor else { return nil }
-    try await move(to: cluster, after: revision)
+    let moved = try state.withLock { state throws(EtcdError) -> (source: WatchStream, wantsProgress: Bool)? in
+      guard state.mayMove, let source = try state.successor?.get() else { return nil }
+      defer { state = State(source: source, mayMove: false) }
+      return (source, state.isProgressRequested)
+    }
+    guard let moved else { return nil }
+    if moved.wantsProgress { try await moved.source.requestProgress() }
     return try await next()
   }
 
-  private func move(to cluster: EmbeddedCluster, after revision: Int64) async throws(EtcdError) {
+  var mayMove: Bool { state.withLock { $0.mayMove } }
+
+  /// Opens the watch on the cluster, without waiting for the reader to catch up.
+  func prepare(on cluster: EmbeddedCluster, after revision: Int64) async {
     var request = request
     request.startRevision = max(request.startRevision, revision + 1)
-    let source = try await cluster.watch(request)
-    // Skip the `created` response, because the reader has already received one.
-    _ = try await source.next()
-    let oldState = state.withLock { exchange(&$0, with: State(source: source, mayMove: false)) }
-    let wasCancelledMeanwhile = !oldState.mayMove
-    if wasCancelledMeanwhile { return source.cancel() }
-    if oldState.isProgressRequested { try await source.requestProgress() }
+    let successor: Result<WatchStream, EtcdError>
+    do throws(EtcdError) {
+      let stream = try await cluster.watch(request)
+      // Skip the `created` response, because the reader has already received one.
+      _ = try await stream.next()
+      successor = .success(stream)
+    } catch {
+      successor = .failure(error)
+    }
+    state.withLock { $0.successor = successor }
+    if !mayMove { try? successor.get().cancel() }
   }
 
   private func requestProgress() async throws(EtcdError) {
@@ -64,10 +76,11 @@ final class GrowingNodeWatch: Sendable {
   }
 
   private func cancel() {
-    let source = state.withLock { state in
+    let (source, successor) = state.withLock { state in
       state.mayMove = false
-      return state.source
+      return (state.source, state.successor)
     }
     source.cancel()
+    try? successor?.get().cancel()
   }
 }

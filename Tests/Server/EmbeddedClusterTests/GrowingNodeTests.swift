@@ -111,6 +111,17 @@ import Testing
     await node.close()
   }
 
+  @Test("A watch whose reader is slow loses nothing to a compaction after the move")
+  func laterCompaction() async throws {
+    let unread = try await openWatch()
+    _ = try await node.put(PutRequest("/w/k", "at 2"))
+    try await grow()
+    for revision in 3...5 { _ = try await node.put(PutRequest("/w/k", "at \(revision)")) }
+    _ = try await node.compact(.with { $0.revision = 5 })
+    #expect(try await values(of: unread, through: "at 5") == ["at 2", "at 3", "at 4", "at 5"])
+    await node.close()
+  }
+
   @Test("A watch that has ended stays ended, and one that has moved still reports progress")
   func endedWatches() async throws {
     for _ in 2...3 { _ = try await node.put(PutRequest("/w/k")) }

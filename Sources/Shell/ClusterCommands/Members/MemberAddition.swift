@@ -99,7 +99,7 @@ struct MemberAddition {
       } catch {
         // A standalone node returns `unimplemented` only for a valid request. Convert the node to a cluster and retry.
         if error.code == .unimplemented, session.canGrow {
-          try await session.growIntoCluster()
+          try await session.growIntoCluster(toBecome: 2)
           continue
         }
         if error.code == .unimplemented, session.node.isEmbedded { throw explained(forStandaloneNode: error) }

@@ -211,7 +211,7 @@ extension Invocation {
   /// Corrects the URLs of a standalone embedded node, which records etcd's default URLs but listens only at `--listen`.
   func withActualAddresses(_ members: [Member]) -> [Member] {
     let node = session.node
-    guard node.isEmbedded, node.lab == nil, members.count == 1 else { return members }
+    guard node.isEmbedded, node.lab == nil, !node.growsOnDemand, members.count == 1 else { return members }
     var member = members[0]
     member.clientUrls = node.urls
     member.peerUrls = []

@@ -48,7 +48,8 @@ public struct LocalNodes: Sendable {
     /// Controls the nodes and the network of an embedded cluster; nil for a single node.
     public var lab: (any Lab)?
     /// Converts the node into a one-member cluster, to which ``etcd`` is then redirected. Nil if that is unsupported.
-    package var growIntoCluster: (@Sendable () async throws -> any Lab)?
+    /// Refuses if the data wouldn't fit in memory once the cluster has `finalCount` nodes.
+    package var growIntoCluster: (@Sendable (_ finalCount: Int) async throws -> any Lab)?
     /// Reports the calls of other clients; nil if the node accepts none.
     public var monitor: CallMonitor?
     /// The user who wrote a revision, which only a replayed WAL can tell.

@@ -52,12 +52,7 @@ extension Session {
     let isCaptured = output?.result != nil  // `let` stores the output.
     try guards.admit(parsed, effects, isCaptured: isCaptured)
     if parsed.usesNode {
-      // Growing restarts the timers of leases, so it comes before the first of them.
-      if parsed.command.concernsMembers || !effects.isDisjoint(with: [.judgesHealth, .changesLeases]),
-        node.growsOnDemand
-      {
-        try await growIntoCluster()
-      }
+      if node.growsOnDemand, let size = parsed.command.neededClusterSize { try await growIntoCluster(toBecome: size) }
       try guards.checkIsIntendedNode(for: parsed)
       let mayBeBackup = effects.contains(.readsKeys) && parsed.redirection != nil  // `get --prefix / > FILE`
       if !effects.isDisjoint(with: .needsExistingData) || mayBeBackup {

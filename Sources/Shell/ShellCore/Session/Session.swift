@@ -39,7 +39,7 @@ package final class Session: Sendable {
     /// Controls the nodes and the network of an embedded cluster; nil for a single node and for remote ones.
     package var lab: (any Lab)?
     /// Converts the node into a one-member cluster, to which ``etcd`` is then redirected. Nil if that is unsupported.
-    package var growIntoCluster: (@Sendable () async throws -> any Lab)?
+    package var growIntoCluster: (@Sendable (_ finalCount: Int) async throws -> any Lab)?
     /// True if the user has asked for a cluster, so that the node grows before any command that could tell it from one.
     package var growsOnDemand = false
     /// Reports the calls of an embedded node's other clients; nil if it accepts none.
@@ -365,8 +365,10 @@ package final class Session: Sendable {
   package var canGrow: Bool { node.growIntoCluster != nil }
 
   /// Turns the standalone node into a one-member cluster. Background jobs keep running. A failure changes nothing.
-  package func growIntoCluster() async throws {
-    guard let lab = try await growth.withTurn({ _ in try await node.growIntoCluster?() }) else { return }
+  ///
+  /// - Parameter finalCount: the number of nodes for which the memory must suffice.
+  package func growIntoCluster(toBecome finalCount: Int = 1) async throws {
+    guard let lab = try await growth.withTurn({ _ in try await node.growIntoCluster?(finalCount) }) else { return }
     let observer = state.withLock { state in
       state.node.growIntoCluster = nil
       state.node.lab = lab

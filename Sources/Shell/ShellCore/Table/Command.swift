@@ -69,11 +69,13 @@ package final class Command: Sendable {
     }
   }
 
-  /// True if the command can show or change the members, and not only their data.
-  var concernsMembers: Bool {
-    switch group {
-    case .members, .health, .lab, .maintenance: true
-    case .keys, .navigation, .revisions, .watches, .leases, .locks, .auth, .session, .v2: false
+  /// The size of the cluster that the command needs or makes; nil if a standalone node can stand in for a cluster of one.
+  var neededClusterSize: Int? {
+    switch name {
+    case "member list": nil
+    case "member add": 2
+    case "raft": 1
+    default: group == .members || group == .lab ? 1 : nil
     }
   }
 

@@ -102,7 +102,7 @@ final class RollingOperation: Sendable {
     if let loss = plan.irreversibleEffect { question.facts = [invocation.console.fitted(loss.escapingControls)] }
     try await invocation.confirm(question, otherwise: "nothing was changed")
     invocation.console.flush()
-    if plan.needsCluster { try await invocation.session.growIntoCluster() }
+    if plan.needsCluster { try await invocation.session.growIntoCluster(toBecome: 2) }
     try await invocation.cancellingOnSignal {
       let operation = RollingOperation(invocation, try await ClusterClient(for: invocation, after: cluster), cluster)
       var failure: (any Error)?
