@@ -21,6 +21,7 @@ extension Finding {
     case defragmenting
     case noQuorum = "no-quorum"
     case noSpaceAlarm = "nospace-alarm"
+    case memoryFull = "memory-full"
     case slowDisk = "slow-disk"
     case memberPauses = "member-pauses"
     case descriptors
@@ -123,7 +124,7 @@ extension Finding.Code {
     case .hungDisk, .slowDisk, .defragmenting, .memberRestarted, .receivingSnapshot, .oneWayLink: [.explainsDelays]
     case .memberPauses, .slowLink: [.explainsDelays, .timedByClient]
     case .memberStalled, .slowAnswers: [.timedByClient]
-    case .noSpaceAlarm, .quota: [.coveredByPlans, .clusterWide]
+    case .noSpaceAlarm, .memoryFull, .quota: [.coveredByPlans, .clusterWide]
     case .memberUnstarted, .staleEndpoint: [.coveredByPlans]
     case .backupRunning, .riskyFlag, .diskSpace, .writeBacklog: [.alwaysWarns]
     case .noAnswer, .notPermitted, .onlyLearner, .behindProxy, .twoLeaders, .noQuorum, .snapshotsFail, .linkDown,

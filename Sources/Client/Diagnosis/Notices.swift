@@ -136,7 +136,7 @@ package struct Notices {
       // Require two polls unless the finding is cluster-wide, because a starting member briefly looks faulty.
       let isConfirmed = isClusterWide || previousSubjects.contains(subject)
       guard isConfirmed, !announced.contains(subject) else { continue }
-      if isFreeingSpace, [.noSpaceAlarm, .quota].contains(finding.code) { continue }
+      if isFreeingSpace, [.noSpaceAlarm, .memoryFull, .quota].contains(finding.code) { continue }
       announced.append(subject)
       if finding.commands.first?.text == SpaceRepair.command.text {
         let requirement = mayLackRootRole ? " (requires the root role)" : ""

@@ -76,7 +76,7 @@ package struct SpaceRepair: Sendable {
     }
     let obstacle = diagnosis.findings.first { finding in
       switch finding.code {
-      case .noSpaceAlarm: false
+      case .noSpaceAlarm, .memoryFull: false
       case .notPermitted, .onlyLearner: true  // The cluster could not be checked.
       default: finding.severity == .unhealthy
       }

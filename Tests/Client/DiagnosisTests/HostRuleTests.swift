@@ -109,6 +109,29 @@ struct HostRuleTests {
     #expect(await HostInspection(of: installation, isStopped: true) { _ in "" }.problems == [])
   }
 
+  @Test("A full disk's largest files are named, except those that the member needs")
+  func largeFiles() async {
+    let outputs = [
+      "df": "Filesystem 1024-blocks Used Available Capacity Mounted on\n/dev/sda 900 900 0 100% /mnt\n",
+      "timeout": """
+      11 10000 /data/member/snap/db
+      12 62500 /data/member/wal/0000000000000000-0000000000000000.wal
+      13 9000 /data/member/snap/db.tmp.77
+      find: '/mnt/lost+found': Permission denied
+      11 10000 /mnt/etcd/member/snap/db
+       14 500000 /mnt/old backup.db
+      """,
+    ]
+    let found = await HostInspection(of: installation, isStopped: true) { outputs[$0[0]] ?? "" }
+    #expect(
+      found.problems == [
+        """
+        the disk of /data has only 0 B free; the member's database and WAL take 74 MB; other large files there: \
+        /mnt/old backup.db (512 MB), /data/member/snap/db.tmp.77 (9.2 MB)
+        """
+      ])
+  }
+
   @Test("A lone member that others keep contacting is not healthy")
   func splitOff() {
     let calls = Array(repeating: entry("warn", "request cluster ID mismatch"), count: 3)

@@ -226,8 +226,24 @@ struct SpeedRuleTests {
         "etcd_server_leader_changes_seen_total 7\nprocess_start_time_seconds \(Date().timeIntervalSince1970 - age)"
       scene["a"].metrics = Scene.page("a", lines)
       scene.grow("a", lines)
+      scene.elect("a", term: 8)
       #expect(scene.findings == findings)
     }
+  }
+
+  @Test(
+    "One member's count of leader changes means elections only if the term and the older members agree",
+    arguments: [(8, 7, "elections"), (2, 7, "elections a"), (50, 1, "elections a")])
+  func unconfirmedElections(term: UInt64, othersCount: Int, finding: String) {
+    var scene = Scene()
+    let start = "process_start_time_seconds \(Date().timeIntervalSince1970 - 300)"
+    for (name, count) in [("a", 7), ("b", min(othersCount, Int(term) - 1)), ("c", 1)] {
+      let lines = "etcd_server_leader_changes_seen_total \(count)\n\(start)"
+      scene[name].metrics = Scene.page(name, lines)
+    }
+    scene.elect("a", term: term)
+    scene.window = SamplingWindow(seconds: 5, initialProbes: scene.probes)
+    #expect(scene.findings == [finding])
   }
 
   @Test("Earlier leader changes are only a note if missing metrics could hide leadership transfers")
@@ -237,6 +253,7 @@ struct SpeedRuleTests {
       "etcd_server_leader_changes_seen_total 7\nprocess_start_time_seconds \(Date().timeIntervalSince1970 - 300)"
     scene["a"].metrics = Scene.page("a", lines)
     scene.grow("a", lines)
+    scene.elect("a", term: 8)
     func severity() -> Finding.Severity? { scene.diagnosis.findings.first { $0.code == .elections }?.severity }
     #expect(severity() == .warning)
     scene["b"].metrics = nil

@@ -38,21 +38,26 @@
     func fullNode() async throws {
       let filling = try await bash("keys 35000 | small --data-dir d import -")
       #expect(filling.status == 1 && filling.errorText.contains("reached the memory limit of"), "\(filling)")
-      let health = try await bash(
-        #"""
-        for size in 100000 10000 1000 100 1; do
-          seq -f "put /app/$size/%g $(head -c $size /dev/zero | tr '\0' x)" 20
-        done | small --data-dir d --keep-going
-        small --data-dir d health
-        """#)
+      let health = try await bash("small --data-dir d health")
       #expect(health.status == 2 && health.text.contains("reached the memory limit of"), "\(health)")
       let repair = try await bash(
         """
         small --data-dir d -c 'alarm list' -c 'get /app/k000001 --keys-only' -c 'del --prefix /app/' \\
-          -c 'let revision = get a -w json | sed "s/.*revision.:\\([0-9]*\\).*/\\1/"' \\
-          -c 'compaction $revision --physical' && keys 1000 | small --data-dir d import -
+          -c 'fix nospace' && keys 1000 | small --data-dir d import -
         """)
       #expect(repair.text.hasPrefix("/app/k000001\n") && repair.text.contains("1000 new"), "\(repair)")
+    }
+
+    @Test("--nodes 1 keeps its limit for leases and checks, and refuses growth that doesn't fit", .mergeTier)
+    func growth() async throws {
+      let output = try await bash(
+        """
+        keys 7000 > keys.ndjson
+        small --nodes 1 --keep-going -c 'import keys.ndjson' -c 'put /a 1 --ttl 60s' -c 'health 0.1s' -c 'member list' \\
+          -c 'member add b http://b:2380' -c 'lab status' -c 'put /b 1' -c 'get --prefix / --count-only'
+        """)
+      #expect(output.text.contains("cluster is healthy") && output.text.hasSuffix("OK\n7002\n"), "\(output)")
+      for size in 1...2 { #expect(output.errorText.contains("too large for an embedded cluster of \(size)")) }
     }
 
     @Test(
@@ -133,7 +138,8 @@
         let output = try await bash(
           "export ETCDCTL_ENDPOINTS=\(server.clientURL) ETCDCTL_COMMAND_TIMEOUT=60s; ulimit -t 10; small \(line) >/dev/null"
         )
-        let isRefused = [1, 3].contains(output.status) && output.errorText.contains("memory available to etch")
+        let isRefused =
+          [1, 3].contains(output.status) && output.errorText.contains(/memory available to etch|the node's memory/)
         #expect(output.status == 0 || isRefused, "\(line): \(output)")
         if line.hasSuffix("big.ndjson") { #expect(output.status == 0, "a sorted export needs no memory: \(output)") }
       }

@@ -19,15 +19,18 @@ extension Examiner {
     let mayBeListening = probe?.seemsFrozen == true || probe?.isInaccessible == true
     let isStopped = !condition.isResponding && condition != .foreign && !mayBeListening
     let deadline = ContinuousClock.now + Self.hostTimeout
-    let runLocally: HostInspection.Runner = { command in
-      let output = await Self.runOnThread(until: deadline) {
+    let run = host.runOverSSH ?? Self.localRunner(until: deadline)
+    observation.hostInspection = await cancelling(at: deadline) {
+      await HostInspection(of: installation, isStopped: isStopped, run: run)
+    }
+  }
+
+  static func localRunner(until deadline: ContinuousClock.Instant) -> HostInspection.Runner {
+    { command in
+      let output = await runOnThread(until: deadline) {
         String(decoding: LogSource.output(of: command, until: deadline), as: UTF8.self)
       }
       return output ?? ""
-    }
-    let run = host.runOverSSH ?? runLocally
-    observation.hostInspection = await cancelling(at: deadline) {
-      await HostInspection(of: installation, isStopped: isStopped, run: run)
     }
   }
 }

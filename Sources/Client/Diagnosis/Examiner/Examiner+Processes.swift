@@ -17,21 +17,31 @@ extension Examiner {
   func processes(in observation: Observation) async -> [UInt64: MemberProcess] {
     guard let remote, !observation.isBehindProxy else { return [:] }
     let entries = await askAll(observation.reached) { probe -> (UInt64, MemberProcess)? in
-      guard let id = probe.id, !probe.isEtch else { return nil }
+      guard let id = probe.id else { return nil }
       return await withChildTasks { children in
         let commandLine = children.start {
-          await remote.commandLine(ofMember: id, at: probe.endpoint, within: Self.inspectionTimeout)
+          probe.isEtch
+            ? nil : await remote.commandLine(ofMember: id, at: probe.endpoint, within: Self.inspectionTimeout)
         }
+        let isConfiguredHere = observation.host?.runOverSSH == nil && observation.localProbe?.id == id
+        let configured = isConfiguredHere ? observation.installation?.dataDirectory : nil
         let localProcess = await Self.runOnThread(until: .now + Self.inspectionTimeout) { () -> MemberProcess? in
           guard let startTime = probe.startTime,
             let directory = ProcessDirectory.member(id, inCluster: observation.clusterID, startTime: startTime)
           else { return nil }
-          let isConfiguredHere = observation.host?.runOverSSH == nil && observation.localProbe?.id == id
-          let configured = isConfiguredHere ? observation.installation?.dataDirectory : nil
-          return MemberProcess(
-            storage: MemberStorage(of: directory, configuredDirectory: configured), logs: LogSource.all(of: directory))
+          let storage = MemberStorage(of: directory, configuredDirectory: configured)
+          // etch reports the loss of its files by itself, and its log has other messages.
+          if probe.isEtch {
+            return MemberProcess(storage: MemberStorage(freeForWAL: storage.freeForWAL, freeInodes: storage.freeInodes))
+          }
+          return MemberProcess(storage: storage, logs: LogSource.all(of: directory))
         }
         var process = localProcess ?? MemberProcess()
+        if let configured, let free = process.storage?.leastFree, free < max(Limits.freeDiskSpace, probe.sizeInUse ?? 0)
+        {
+          let run = Self.localRunner(until: .now + Self.inspectionTimeout)
+          process.storage?.largeFiles = await LargeFiles(near: configured, run: run)
+        }
         if let flags = await commandLine.value().map(MemberFlags.init), flags.areInEffect { process.flags = flags }
         return (id, process)
       }

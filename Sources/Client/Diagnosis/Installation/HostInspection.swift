@@ -80,7 +80,8 @@ extension HostInspection {
       return fields.count >= 6 && fields[1] != "0" ? Int64(fields[3]) : nil
     }
     if let kibibytes = await available("-Pk"), kibibytes < Limits.freeDiskSpace / 1024 {
-      return ["the disk of \(directory) has only \(sizeText(kibibytes * 1024)) free"]
+      let usage = await LargeFiles(near: directory, run: run).text
+      return ["the disk of \(directory) has only \(sizeText(kibibytes * 1024)) free\(usage)"]
     }
     return await available("-Pi") == 0 ? ["the disk of \(directory) has no free inodes"] : []
   }

@@ -11,6 +11,10 @@ struct MemberStorage: Sendable {
   var freeForWAL: Int64?
   /// The free inodes of whichever of these file systems has fewer.
   var freeInodes: Int64?
+  /// Set only with `--local`, and only if space is short.
+  var largeFiles: LargeFiles?
+
+  var leastFree: Int64? { [freeForWAL, freeForDatabase].compactMap(\.self).min() }
 }
 
 extension MemberStorage {

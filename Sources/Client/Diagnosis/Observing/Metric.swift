@@ -7,6 +7,8 @@ package enum Metric: String, CaseIterable, Sendable {
   case openFilesMax = "process_max_fds"
   case startTime = "process_start_time_seconds"
   case memory = "process_resident_memory_bytes"
+  case storeMemory = "etch_store_memory_bytes"
+  case storeMemoryLimit = "etch_store_memory_limit_bytes"
   case healthFailures = "etcd_server_health_failures"
   case authRevision = "etcd_debugging_auth_revision"
   case expiredLeases = "etcd_debugging_server_lease_expired_total"

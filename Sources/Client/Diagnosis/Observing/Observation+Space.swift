@@ -1,4 +1,5 @@
 import Essentials
+import EtcdAPI
 
 extension Observation {
   /// The member that uses the largest fraction of its quota.
@@ -19,6 +20,22 @@ extension Observation {
 
   package var isShortOfSpace: Bool {
     isRaised(.nospace) || reached.compactMap(\.quotaUsage).contains { $0 >= Limits.quotaWarning }
+  }
+
+  /// The etch member that refuses writes because its memory is full.
+  package var memberWithFullMemory: Probe? {
+    reached.first { $0.status?.errors.contains(where: \.saysMemoryIsFull) == true }
+  }
+
+  /// True if an etch member's memory is full or nearly so. Deleting keys frees next to nothing until a compaction.
+  package var isShortOfMemory: Bool {
+    memberWithFullMemory != nil
+      || reached.contains { probe in
+        guard let used = probe.metrics?[.storeMemory], let limit = probe.metrics?[.storeMemoryLimit] else {
+          return false
+        }
+        return limit > 0 && used >= limit * Limits.quotaWarning
+      }
   }
 
   /// The fraction of the quota that current keys and values use; 0 if they weren't measured.
@@ -60,4 +77,9 @@ extension Observation {
     if reached.contains(where: { ($0.number(.compactedRevision) ?? 0) > 0 }) { return nil }
     return "set --auto-compaction-retention on every member, or the history will fill the database again"
   }
+}
+
+extension String {
+  /// For an error in a member's status, which is only text.
+  var saysMemoryIsFull: Bool { EtcdError(.resourceExhausted, self).isMemoryFull }
 }

@@ -38,25 +38,26 @@ extension Rules {
     }
   }
 
+  private static let neededFiles = "Never delete a member's snap/db, or its .wal, .snap and .snap.db files"
+
   static func diskSpace(_ observation: Observation) -> [Finding] {
     observation.reached.compactMap { probe in
       guard let storage = observation.process(of: probe)?.storage else { return nil }
       func finding(_ severity: Finding.Severity, free: Int64, needed: Int64, _ consequence: String) -> Finding {
         Finding(
           .diskSpace, severity, of: probe,
-          "the disk of \(probe.name) has only \(sizeText(free)) free; \(consequence)",
+          "the disk of \(probe.name) has only \(sizeText(free)) free; \(consequence)\(storage.largeFiles?.text ?? "")",
           .init(Double(free), limit: Double(needed), "bytes"),
-          remedy: "enlarge the disk, or delete other files on it. Never delete files in etcd's data directory")
+          remedy: "enlarge the disk, or move other files off it. \(neededFiles)")
       }
       if let inodes = storage.freeInodes, inodes < Limits.freeInodes {
         return Finding(
           .diskSpace, inodes == 0 ? .degraded : .warning, of: probe,
           "the disk of \(probe.name) is out of inodes, with \(inodes) free; etcd exits when it can't create a file",
           .init(Double(inodes), limit: Double(Limits.freeInodes), "inodes"),
-          remedy: "delete other files on that disk. Never delete files in etcd's data directory")
+          remedy: "delete other files on that disk. \(neededFiles)")
       }
-      let leastFree = [storage.freeForWAL, storage.freeForDatabase].compactMap(\.self).min()
-      if let free = leastFree, free < Limits.freeDiskSpace {
+      if let free = storage.leastFree, free < Limits.freeDiskSpace {
         return finding(.warning, free: free, needed: Limits.freeDiskSpace, "etcd exits when its disk is full")
       }
       guard let free = storage.freeForDatabase, let needed = probe.sizeInUse, free < needed else { return nil }

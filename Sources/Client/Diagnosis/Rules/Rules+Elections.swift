@@ -18,7 +18,9 @@ extension Rules {
       ]
     }
     for probe in observation.reached {
-      guard let (measure, uptime) = excessiveElections(sinceStartOf: probe, observation) else { continue }
+      guard let count = confirmedLeaderChanges(sinceStartOf: probe, observation),
+        let (measure, uptime) = excess(of: count, sinceStartOf: probe, observation)
+      else { continue }
       let text = """
         \(probe.name) has seen \(whole(measure.figure)) leader elections since it started \(durationText(uptime)) \
         ago\(suffix)
@@ -29,6 +31,9 @@ extension Rules {
         return [Finding(.elections, .note, of: mostAffected, text + caveat, measure)]
       }
       return [Finding(.elections, .warning, of: mostAffected, text, measure, remedy: electionRemedy)]
+    }
+    if let finding = observation.reached.lazy.compactMap({ lostContacts(of: $0, observation) }).first {
+      return [finding]
     }
     guard count > 0 else { return [] }
     return [Finding(.elections, .note, of: mostAffected, "there was a leader election during this check\(suffix)")]
@@ -43,13 +48,37 @@ extension Rules {
     return max(reported, observed) - transfers
   }
 
-  /// The unplanned elections since the member started, if there were too many for its uptime.
-  private static func excessiveElections(
-    sinceStartOf probe: Probe, _ observation: Observation
-  ) -> (measure: Finding.Measure, uptime: Double)? {
-    guard let leaderChanges = probe.metrics?[.leaderChanges], let startTime = probe.startTime,
-      let uptime = observation.uptime(of: probe)
+  /// The member's count of leader changes, but no more than the term allows, or than an older member has counted. A
+  /// member also counts each time that it finds the same leader again.
+  private static func confirmedLeaderChanges(sinceStartOf probe: Probe, _ observation: Observation) -> Double? {
+    guard let count = probe.metrics?[.leaderChanges], let startTime = probe.startTime else { return nil }
+    let witnesses = observation.reached.filter {
+      $0.id != probe.id && ($0.startTime ?? .infinity) <= startTime + Limits.simultaneousStart
+    }
+    let witnessed = witnesses.compactMap { $0.metrics?[.leaderChanges] }.max() ?? count
+    let term = observation.reached.compactMap(\.status?.raftTerm).max().map { Double($0) } ?? .infinity
+    return min(count, witnessed, term - 1)  // The first election is in term 2.
+  }
+
+  /// Reports a member that has counted many leader changes which nothing confirms.
+  private static func lostContacts(of probe: Probe, _ observation: Observation) -> Finding? {
+    guard let count = probe.metrics?[.leaderChanges],
+      let confirmed = confirmedLeaderChanges(sinceStartOf: probe, observation),
+      let uptime = observation.uptime(of: probe), count - confirmed >= Limits.recurrences(in: uptime)
     else { return nil }
+    return Finding(
+      .elections, .warning, of: probe,
+      """
+      \(probe.name) may keep losing contact with the leader: it has counted \(whole(count)) leader changes since it \
+      started \(durationText(uptime)) ago, but the term and the other members confirm only \(whole(confirmed))
+      """, remedy: "check the network, CPU and disk of \(probe.name)")
+  }
+
+  /// The unplanned elections among the leader changes since the member started, if they are too many for its uptime.
+  private static func excess(
+    of leaderChanges: Double, sinceStartOf probe: Probe, _ observation: Observation
+  ) -> (measure: Finding.Measure, uptime: Double)? {
+    guard let startTime = probe.startTime, let uptime = observation.uptime(of: probe) else { return nil }
     let initialElection = 1.0
     // Count one planned election for each member that started later than this one. A leader transfers leadership when
     // it stops, but the restart resets its count of transfers.

@@ -216,25 +216,29 @@ extension Rules {
 
   private static func reportedErrors(_ probe: Probe, _ observation: Observation) -> [Finding] {
     guard let errors = probe.status?.errors else { return [] }
-    let refusesWrites = errors.contains { $0.hasPrefix(StorageFailure.lostDirectory) || isMemoryFull($0) }
+    let refusesWrites = errors.contains { $0.hasPrefix(StorageFailure.lostDirectory) }
     let isOutage =
       (observation.members.count == 1 && probe.lacksLeader) || (observation.voterCount == 1 && refusesWrites)
     // Other rules report alarms and a missing leader.
-    return errors.filter { $0 != EtcdError.noLeader.message && AlarmMember(text: $0) == nil }.map {
-      Finding(
-        .memberError, isOutage ? .unhealthy : .degraded, of: probe, "\(probe.name) reports: \($0)",
-        remedy: remedy(forReported: $0))
+    return errors.filter { $0 != EtcdError.noLeader.message && AlarmMember(text: $0) == nil }.map { error in
+      let text = "\(probe.name) reports: \(error)"
+      guard error.saysMemoryIsFull else {
+        return Finding(
+          .memberError, isOutage ? .unhealthy : .degraded, of: probe, text, remedy: remedy(forReported: error))
+      }
+      var finding = Finding(
+        .memoryFull, .unhealthy, of: probe, text,
+        remedy: "give the node more memory, or delete keys that you no longer need and then discard the history")
+      finding.commands = [SpaceRepair.command]
+      return finding
     }
   }
-
-  private static func isMemoryFull(_ error: String) -> Bool { EtcdError(.resourceExhausted, error).isMemoryFull }
 
   /// Chooses a remedy by the error's text, which is all that a status response provides.
   private static func remedy(forReported error: String) -> String {
     if error.hasPrefix(StorageFailure.lostDirectory) { return StorageFailure.remedyForLostDirectory }
-    if isMemoryFull(error) { return EtcdError.memoryFullRemedy }
     guard error.hasSuffix("No space left on device") else { return "check the member's log" }
-    return "free some space on the member's disk, but don't delete files from its data directory"
+    return "free some space on the member's disk, but keep its snap/db, and its .wal, .snap and .snap.db files"
   }
 }
 

@@ -12,7 +12,9 @@ extension Rules {
     let blocked = observation.probes(.leaderless, .stalled)
     guard observation.serving.isEmpty, !blocked.isEmpty else { return [] }
     // A single member needs no peers, so the error that it reports already explains the outage.
-    if causes.contains(where: { $0.code == .memberError && $0.severity == .unhealthy }) { return [] }
+    if causes.contains(where: { [.memberError, .memoryFull].contains($0.code) && $0.severity == .unhealthy }) {
+      return []
+    }
     let lacksLeader = blocked.contains(where: \.lacksLeader)
     let text = lacksLeader ? "there is no leader, so nothing can be written" : "no request completes in time"
     var areAllVotersBlocked = false

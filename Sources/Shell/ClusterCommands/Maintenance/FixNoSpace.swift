@@ -24,7 +24,7 @@ extension Command {
 
       You can also run this command before the alarm is raised, once a database reaches 80% of its quota. If the
       databases already have enough space, for example because you increased the quota, the command only disarms the
-      alarm.
+      alarm. The same applies to an etch node that has reached 80% of its memory limit, which raises no alarm.
       """,
     examples: ["fix nospace"], effects: [.administers, .maintains]
   ) { try await SpaceFix(invocation: $0).run() }
@@ -44,7 +44,7 @@ private struct SpaceFix {
     defer { invocation.session.isFreeingSpace = false }
     var cluster = await examiner.examine()
     try Task.checkCancellation()
-    guard cluster.isShortOfSpace else { return try showNothingToFix(Diagnosis(cluster)) }
+    guard cluster.isShortOfSpace || cluster.isShortOfMemory else { return try showNothingToFix(Diagnosis(cluster)) }
     try SpaceRepair.checkSafety(Diagnosis(cluster))
     try await RollingOperation.checkIsRoot(invocation, to: "defragment", at: cluster.serving.first?.endpoint)
     if SpaceRepair.needsOnlyDisarming(cluster) { return try await onlyDisarm(cluster) }
@@ -106,6 +106,11 @@ private struct SpaceFix {
       throw ShellError(
         "the database of \(fullest.name) still uses \(percent)% of its quota",
         cause: cause, remedy: SpaceRepair.remedyIfStillFull(after))
+    }
+    if let full = after.memberWithFullMemory {
+      throw ShellError(
+        "the memory of \(full.name) is still full", cause: "the history is gone, so current keys or leases fill it",
+        remedy: EtcdError.memoryFullRemedy + "; `du` shows the largest directories")
     }
     try await disarm(through: operation.etcd)
     try await checkWritesWork(after, through: operation.etcd)
