@@ -70,11 +70,44 @@ struct WatchCommandTests {
     let captured = CapturedSession(etcd, isTerminal: true)
     #expect(await captured.start("watch / --prefix --rev 3 &\nput /a '' > /dev/null\ndel /b > /dev/null").value == 0)
     let lines = captured.sink.output.replacing(/\d\d:\d\d:\d\d/, with: "TIME").split(separator: "\n")
+    // The script may end before or after the lease has been looked up.
     #expect(
-      lines == [
+      lines.prefix(3) == [
         "[1] replayed PUT /b@3 = ''", "[1] TIME PUT /a@4  lease removed  value unchanged",
-        "[1] TIME DELETE /b@5  had lease 0000000000000007",
+        "[1] TIME DELETE /b@5 last value = ''  had lease 0000000000000007",
       ])
+  }
+
+  @Test("A deletion shows the last value unless it is secret, and each revision asks once whether a lease has ended")
+  func departures() async throws {
+    let terminal = try PseudoTerminal.prompt(["--nodes", "1"], environment: ["NO_COLOR": "1"])
+    _ = try terminal.run("let id = lease grant 10m")
+    for key in ["/s/a", "/s/b", "/s/password"] { _ = try terminal.run("put \(key) up --lease $id") }
+    _ = try terminal.run("watch /s/ --prefix &")
+    terminal.type("del /s/a\r")
+    try terminal.wait(for: "DELETE /s/a@5 last value = up  had lease")
+    try terminal.wait(for: "is still alive")
+    terminal.type("lease revoke $id --yes\r")
+    try terminal.wait(for: "DELETE /s/password@6 last value ***  had lease")
+    try terminal.wait(for: "has ended (expired or revoked)")
+    #expect(try !terminal.run("echo done").contains("has ended"))
+  }
+
+  @Test(
+    "--only filters events and runs of the program, and a script ends after a change of the other kind",
+    arguments: [
+      ("--only delete", "DELETE\n/a\n\n"), ("--only PUT -- echo ran", "PUT\n/a\n1\nran\nPUT\n/a\n2\nran\n"),
+      ("--only delete --settle 10ms -- echo ran", "ran\nran\n"),
+    ])
+  func only(flags: String, expected: String) async throws {
+    let writes = "put /a 1 > /dev/null\ndel /a > /dev/null\nput /a 2 > /dev/null\n"
+    let output = try await etch("--nodes", "1", input: "watch /a \(flags) &\n\(writes)")
+    #expect(output.status == 0 && output.text == expected, "\(output)")
+  }
+
+  @Test("A background watch with a pipe into grep is told of --only")
+  func onlyRemedy() async throws {
+    #expect(try await Aftermath("watch /a | grep DELETE &").errors.contains("`--only delete`"))
   }
 
   @Test("A second key that sorts before the first is explained")

@@ -30,13 +30,17 @@ extension Invocation {
   }
 
   /// The lines for a change, with values that may be secret masked.
-  func maskedLines(of change: KeyChange, after head: String? = nil) -> [String] {
+  func maskedLines(of change: KeyChange, after head: String? = nil, before tail: String = "") -> [String] {
     let head = head ?? change.kind.sign + label(ofKey: change.key)
     let hidden = secretPolicy.hiddenSides(from: change.old?.value, to: change.new?.value, named: change.key)
-    if hidden.old || hidden.new { return secretLines(of: change, hiding: hidden, after: head) }
+    if hidden.old || hidden.new {
+      let lines = secretLines(of: change, hiding: hidden, after: head)
+      return [lines[0] + tail] + lines.dropFirst()
+    }
     // `lines(of:)` shows no value for a deletion, so format the deleted value separately.
-    guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }
-    return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(after: head)
+    guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head, before: tail) }
+    return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(
+      after: head, before: tail)
   }
 
   /// Names the fields of a document that have changed, and shows those that are not secret.
@@ -66,11 +70,16 @@ extension Invocation {
   func show(_ event: Event, after prefix: String) -> Int {
     let style = terminalStyle
     let key = event.kv.key
-    let lines = lines(
-      of: KeyChange(key: key, old: event.hasPrevKv ? event.prevKv : nil, new: event.type == .put ? event.kv : nil),
-      after: "\(style.paint(prefix, TerminalStyle.dim))\(style.paint(event.type)) "
-        + style.paint(Quoting.name(key, at: event.kv.modRevision), TerminalStyle.key),
-      before: style.paint(event.leaseNote, TerminalStyle.dim))
+    let head =
+      "\(style.paint(prefix, TerminalStyle.dim))\(style.paint(event.type)) "
+      + style.paint(Quoting.name(key, at: event.kv.modRevision), TerminalStyle.key)
+    let change = KeyChange(
+      key: key, old: event.hasPrevKv ? event.prevKv : nil, new: event.type == .put ? event.kv : nil)
+    let tail = style.paint(event.leaseNote, TerminalStyle.dim)
+    let lines =
+      change.new == nil && change.old != nil
+      ? maskedLines(of: change, after: "\(head) last value", before: tail)
+      : lines(of: change, after: head, before: tail)
     console.writeRaw(lines.map { $0 + "\n" }.joined())
     return lines.count
   }

@@ -14,16 +14,25 @@ final class Bursts: Sendable {
   private struct State {
     /// The burst's latest response, and the times at which its first and latest responses arrived.
     var burst: (response: WatchResponse, start: ContinuousClock.Instant, end: ContinuousClock.Instant)?
+    /// The latest response, if it has only events of the other kind. It is passed on after the burst, without
+    /// extending it, so that a script knows how far the watch has come.
+    var ignored: WatchResponse?
     /// The end of the watch, to pass on after the burst.
     var outcome: Result<WatchResponse?, EtcdError>?
   }
 
   private let quiet: Duration
+  private let kind: EventKind?
   private let state = Mutex(State())
   private let updates = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
-  /// - Parameter quiet: the time without a change that ends a burst.
-  init(after quiet: Duration) { self.quiet = quiet }
+  /// - Parameters:
+  ///   - quiet: the time without a change that ends a burst.
+  ///   - kind: the only kind of event that counts as a change; nil for both.
+  init(after quiet: Duration, of kind: EventKind? = nil) {
+    self.quiet = quiet
+    self.kind = kind
+  }
 
   /// Forwards a watch's reports. The end of an outage counts as a change, because the cluster may have been restored.
   var observer: Observer<WatchReport> {
@@ -57,12 +66,19 @@ final class Bursts: Sendable {
     var request = request
     defer { stream.cancel() }
     while let response = try await Self.response(of: stream) {
-      if response.compactRevision > 0 {
+      let isIgnored = response.keeping(kind) == nil
+      if !response.events.isEmpty || response.compactRevision > 0 || response.startsNewHistory {
+        state.withLock { $0.ignored = isIgnored ? response : nil }
+      }
+      if isIgnored {
+        updates.continuation.yield()
+      } else if response.compactRevision > 0 {
         // Resume after the compaction. The lost events count as one change, since the program rereads the keys anyway.
         stream.cancel()
         request.startRevision = response.compactRevision + 1
         stream = filter.applied(to: try await etcd.watch(request))
-        extendBurst(.with { $0.events = [.with { $0.kv.modRevision = response.compactRevision }] })
+        let lostEvents = Event.with { ($0.type, $0.kv.modRevision) = (kind?.type ?? .put, response.compactRevision) }
+        extendBurst(.with { $0.events = [lostEvents] })
       } else if response.canceled {
         return response
       } else if !response.events.isEmpty || response.startsNewHistory {
@@ -89,6 +105,7 @@ final class Bursts: Sendable {
     while !Task.isCancelled {
       let (burst, outcome) = state.withLock { ($0.burst, $0.outcome) }
       guard let burst else {
+        if let ignored = state.withLock({ $0.burst == nil ? $0.ignored.take() : nil }) { return ignored }
         if let outcome { return try outcome.get() }
         for await _ in updates.stream { break }  // Waits for the next update.
         continue

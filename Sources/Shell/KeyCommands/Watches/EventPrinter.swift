@@ -13,6 +13,7 @@ struct EventPrinter: Sendable {
   /// The revision at which the watch was opened.
   private let openingRevision: Int64
   private var limit: EventLimit?
+  private let leases: LeaseReporter?
 
   /// - Parameters:
   ///   - created: the stream's first response.
@@ -22,6 +23,7 @@ struct EventPrinter: Sendable {
     self.range = range
     remote = stream.remote
     openingRevision = created.header.revision
+    leases = invocation.showsDiffs ? LeaseReporter(invocation) : nil
     guard !showsAll, invocation.personReadsResults, invocation.format == .simple else { return }
     limit = EventLimit(isInBackground: invocation.isBackground) { skipped in
       let changes = skipped.count == 1 ? "change" : "changes"
@@ -56,7 +58,11 @@ struct EventPrinter: Sendable {
     // etcd stores no times, so an event that arrives late is marked as replayed instead of getting the current time.
     let isLate = event.kv.modRevision <= (remote?.lastBacklogRevision ?? openingRevision)
     let prefix = invocation.jobLabel + (isLate ? "replayed " : "\(ClockTime.now) ")
-    if invocation.showsDiffs, !invocation.flags[WatchFlags.previous] { return invocation.show(event, after: prefix) }
+    if invocation.showsDiffs, !invocation.flags[WatchFlags.previous] {
+      let rows = invocation.show(event, after: prefix)
+      // The present state of a lease says little about an old deletion.
+      return !isLate && leases?.ask(about: event) == true ? rows + 1 : rows
+    }
     try await invocation.show(.watch(.with { $0.events = [event] }, prefix: prefix))
     return 1
   }

@@ -55,7 +55,8 @@ struct InteractiveWatch {
     }
     let line = try await invocation.nested(parsed)
     try line.rejectSettleFlagInInteractiveMode()
-    let options = try WatchOptions(line)
+    var options = try WatchOptions(line)
+    options.only = options.only ?? invocation[WatchFlags.only]
     var watch = try await OpenWatch.start(options.request(for: line), options, line)
     watch.showsProgress = true
     return watch

@@ -13,6 +13,7 @@ struct OpenWatch {
   /// True if the user asked for progress notifications. etch also requests them for its own checks.
   var showsProgress: Bool
   private let action: WatchOptions.Action
+  private let only: EventKind?
   private let printer: EventPrinter
   private let invocation: Invocation
 
@@ -35,9 +36,10 @@ struct OpenWatch {
   private init(_ request: WatchCreateRequest, _ options: WatchOptions, _ invocation: Invocation) async throws {
     self.invocation = invocation
     action = options.action
+    only = options.only
     showsProgress = options.showsProgress
     var bursts: Bursts?
-    if case .runWhenSettled(_, let quietTime) = options.action { bursts = Bursts(after: quietTime) }
+    if case .runWhenSettled(_, let quietTime) = options.action { bursts = Bursts(after: quietTime, of: only) }
 
     // `bursts` receives the watch's connection reports, because it counts the end of an outage as a change.
     stream = try await WatchStream.$observer.withValue(bursts?.observer ?? WatchStream.observer) {
@@ -66,6 +68,7 @@ struct OpenWatch {
   }
 
   func handle(_ response: WatchResponse) async throws {
+    guard let response = response.keeping(only) else { return }
     switch action {
     case .print:
       try await show(response)

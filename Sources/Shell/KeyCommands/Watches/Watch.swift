@@ -19,8 +19,11 @@ extension Command {
       After a lost connection, the watch resumes where it stopped. It reports on standard error while it is not
       receiving changes, and if the cluster was wiped or restored.
 
-      At a terminal, each event shows the time, the revision and the part of the value that changed. In a flood, most
-      events are only counted. At the prompt, a pipe into a text tool such as grep gets one line for each event.
+      At a terminal, each event shows the time, the revision and the part of the value that changed. A deletion shows
+      the key's last value and its lease, and a later line says whether that lease has ended. In a flood, most events
+      are only counted. At the prompt, a pipe into a text tool such as grep gets one line for each event.
+
+      With `--only put` or `--only delete`, other events are not printed, and don't run the program.
 
       To run a program for each event, put it after --. The program receives the environment variables ETCD_WATCH_KEY,
       ETCD_WATCH_VALUE, ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION.

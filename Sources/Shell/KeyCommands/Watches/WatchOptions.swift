@@ -29,6 +29,8 @@ struct WatchOptions {
 
   let action: Action
   let showsProgress: Bool
+  /// The only kind of event to print or to run the program for; nil for both.
+  var only: EventKind?
   private let scope: KeyScope
   private let printsPrevious: Bool
 
@@ -37,6 +39,7 @@ struct WatchOptions {
     action = try Self.action(running: arguments.words[keyCount...].map(\.text), in: arguments)
     scope = try Self.scope(byKeyCount: keyCount, in: arguments)
     showsProgress = arguments[WatchFlags.progress]
+    only = arguments[WatchFlags.only]
     printsPrevious = arguments[WatchFlags.previous]
   }
 
@@ -90,7 +93,26 @@ struct WatchOptions {
   }
 }
 
+/// The value of `watch --only`. The server isn't asked to filter: kine wouldn't, and a watch needs every event to detect
+/// a restore, and to know when a script may end.
+enum EventKind: String, FlagChoice {
+  case put, delete
+
+  var type: Event.EventType { self == .put ? .put : .delete }
+}
+
+extension WatchResponse {
+  /// The response without the events of the other kind; nil if it had only those.
+  func keeping(_ kind: EventKind?) -> WatchResponse? {
+    guard let kind, !events.isEmpty else { return self }
+    var kept = self
+    kept.events.removeAll { $0.type != kind.type }
+    return kept.events.isEmpty ? nil : kept
+  }
+}
+
 enum WatchFlags {
+  static let only = Flag.choice("only", of: EventKind.self, "ignore the other kind of event")
   static let interactive = Flag.bool("interactive", short: "i", "read watch requests from standard input")
   static let previous = Flag.bool("prev-kv", "also print the previous value of each changed key")
   static let progress = Flag.bool(
@@ -98,7 +120,8 @@ enum WatchFlags {
   static let settle = Flag.duration(
     "settle", "run the program at startup, and again after changes once no key has changed for this long")
 
-  static let all = Flag.list(interactive, Scope.prefix, Revision.start, previous, progress, settle, WholeValues.flag)
+  static let all = Flag.list(
+    interactive, Scope.prefix, Revision.start, only, previous, progress, settle, WholeValues.flag)
 }
 
 extension Arguments {

@@ -80,9 +80,14 @@ extension TextRule {
     guard redirections.input == nil, let output = redirections.output, output.kind != .pipe, output.words.count == 1,
       !output.words.contains(where: { $0.origin == .bare && $0.text.contains(where: "`(*?;|&".contains) })
     else {
+      var remedy = "remove the trailing &; a job can only write to a file, as in `watch KEY > FILE &`"
+      let filter = redirections.output?.words.map { $0.text.lowercased() } ?? []
+      if site.command.words.first?.text == "watch", filter.contains(where: { $0.contains("del") || $0.contains("put") })
+      {
+        remedy = "replace the pipe with `--only delete` or `--only put`, or remove the trailing &"
+      }
       return .badArguments(
-        "a command with a pipe or redirection cannot run in the background",
-        remedy: "remove the trailing &; a job can only write to a file, as in `watch KEY > FILE &`", at: sign)
+        "a command with a pipe or redirection cannot run in the background", remedy: remedy, at: sign)
     }
     // Refuse expansions such as `$(date)`. `$'…'` is allowed, because it is only a form of quoting.
     let hasExpansion = BashText(output.words).expansions.contains { !$0.hasPrefix("$'") }
