@@ -331,7 +331,7 @@ let package = Package(
         name: "EtcdServerTests",
         dependencies: [
           "ProtobufWire", "DiskIO", "WAL", "EtcdAPI", "MVCC", "EtcdState", "EtcdServer", "EtcdClient", "TestSupport",
-          "ServerTestSupport", protobuf, cryptoExtras,
+          "Platform", "ServerTestSupport", protobuf, cryptoExtras,
         ]),
       .testTarget(
         name: "RecoveryTests",
