@@ -140,6 +140,8 @@ public struct WatchTable: Sendable {
   /// Bytes of keys and values after which a replayed batch ends. Without this limit, many watches reading large old
   /// values could exhaust the memory.
   static let replayByteLimit = 1 << 20
+  /// The most events of one revision that are built a second time, for watches of overlapping ranges.
+  static let overlapLimit = 200_000
 
   private var watchers = WatchSlots<Watcher>()
   private var nextID: ID = 0
@@ -223,10 +225,14 @@ public struct WatchTable: Sendable {
   /// Builds a revision's events for each synced watch. Watches with the same range and options share a batch.
   public func matches(of changes: [Change], at revision: Int64) -> Matches {
     var groupsByFirstID: [ID: (ids: [ID], changes: [Change])] = [:]  // One per range, keyed by its first watch.
+    var matchCount = 0
     for change in changes where !synced.isEmpty {
       for ids in synced.groups(matching: change.record) {
         groupsByFirstID[ids[0], default: (ids, [])].changes.append(change)
+        matchCount += 1
       }
+      // Matches from before every generation make all watches read the revision from the store, each in its turn.
+      if matchCount > changes.count + Self.overlapLimit { return Matches(batches: [:], syncGeneration: -1) }
     }
     var batches: [ID: EventBatch] = [:]
     for group in groupsByFirstID.values {

@@ -25,6 +25,21 @@ import Testing
     #expect(batch.events.map(\.record.valueText) == ["5"])
   }
 
+  @Test func `Watches of many overlapping ranges read a large revision from the store, and miss nothing`() {
+    var store = Store()
+    var table = WatchTable()
+    let ids = (0..<300).map { table.open(.init(range: KeyRange(key: Array("a\($0)".utf8), rangeEnd: [0])), at: 1) }
+    store.put("b", "")
+    _ = table.publish(store.commit(), at: 2)
+    for number in 0..<1000 { store.put("b\(number)", "") }
+    #expect(table.publish(store.commit(), at: 3) == ids && table.queuedEventCount == ids.count)
+    for id in ids {
+      var counts: [Int] = []
+      while case .events(let batch, _)? = table.take(id, from: store) { counts.append(batch.events.count) }
+      #expect(counts == [1, 1000])
+    }
+  }
+
   @Test(
     "Only a watch that asks for it, and is behind, gets several small revisions in one message",
     arguments: [

@@ -4,7 +4,6 @@ import GRPCWire
 import GoText
 import NIOCore
 import Platform
-import ProtobufWire
 
 /// A call by the gateway, whose response becomes JSON. Used on its event loop only.
 ///
@@ -17,8 +16,8 @@ final class GatewayCall: CallTransport {
   /// The JSON response of a unary call.
   private var reply: ByteBuffer?
   private var hasBegun = false
-  /// Ends the call with an error; nil unless the call is open.
-  private var abort: ((GRPCStatus) -> Void)?
+  /// Tells the call's receiver that the call has ended.
+  private var endCall: (GRPCStatus) -> Void = { _ in }
   /// The `send` and `finish` calls that wait while another thread converts a large message; nil at other times.
   private var backlog: [() -> Void]?
 
@@ -36,17 +35,14 @@ final class GatewayCall: CallTransport {
     answer.exchange.onClosed = { bound.value.ended(GRPCStatus(.cancelled, "context canceled")) }
     answer.exchange.onWritable = { bound.value.becameWritable() }
     answer.exchange.onServerWillStop = { bound.value.serverWillStop() }
-    abort = { call.abort($0) }
+    endCall = { bound.value.ended($0) }
     guard call.open(router) else {
       return call.finish(GRPCStatus(.unimplemented, "unknown method \(method.name) for service \(method.service)"))
     }
     if let deadline = call.deadline, !call.hasEnded {
-      let bound = NIOLoopBound((self, call), eventLoop: call.eventLoop)
+      let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
       timer = call.eventLoop.scheduleTask(deadline: deadline) {
-        let (gatewayCall, call) = bound.value
-        let status = GRPCStatus(.deadlineExceeded, "context deadline exceeded")
-        call.ended(status)
-        gatewayCall.finish(status, metadata: [])
+        bound.value.fail(GRPCStatus(.deadlineExceeded, "context deadline exceeded"))
       }
     }
     for message in messages { call.received(message) }
@@ -69,51 +65,52 @@ final class GatewayCall: CallTransport {
   func respond(metadata: [(String, String)]) {}
 
   func send(_ message: UnsafeRawBufferPointer) -> Bool {
-    send(keeping: Array(message))
-  }
-
-  func send(keeping message: [UInt8], after head: [UInt8]) -> Bool {
-    send(keeping: head.isEmpty ? message : head + message)
+    send(keeping: Array(message), after: [])
   }
 
   /// Converts a message to JSON and writes it, in order. Returns false if the sender should wait before sending more.
-  private func send(keeping message: [UInt8]) -> Bool {
+  func send(keeping message: [UInt8], after head: [UInt8]) -> Bool {
     if backlog != nil {
-      backlog?.append { [self] in _ = send(keeping: message) }
+      backlog?.append { [self] in _ = send(keeping: message, after: head) }
       return false
     }
-    let name = method.response
-    guard message.count > Self.largeMessageSize else { return write(Self.json(of: message, as: name)) }
-    guard let claim = MemoryBudget.process.claim(Self.memory(toConvert: message)) else {
-      let isWrite = method.streaming == .unary && method.effect != .reads
-      abort?(GRPCStatus(isWrite ? .noMemoryAfterWrite : .noMemoryForResponse))
-      return false
-    }
+    let method = method
+    guard message.count > Self.largeMessageSize else { return write(Self.json(of: message, after: head, for: method)) }
     backlog = []
     let bound = NIOLoopBound(self, eventLoop: answer.exchange.eventLoop)
     DispatchQueue.global().async {
-      let json = Self.json(of: message, as: name)
-      bound.run { call in withExtendedLifetime(claim) { call.finishConversion(with: json) } }
+      // Claim only now, so that many watches of one large event don't all need their memory at once.
+      let cost = ConversionCost(of: message, copiesMessage: !head.isEmpty)
+      let json = MemoryBudget.process.claim(cost.memory).map { claim in
+        withExtendedLifetime(claim) { Self.json(of: message, after: head, for: method, expectedSize: cost.textSize) }
+      }
+      bound.run { $0.finishConversion(with: json) }
     }
     return false
   }
 
-  /// The memory for parsing a message, writing it as JSON and sending that. Each key adds field names, however small.
-  private static func memory(toConvert message: [UInt8]) -> Int {
-    var fieldCount = 0
-    message.withUnsafeBufferPointer { buffer in
-      var rest = buffer[...]
-      while !rest.isEmpty, UnsafeProtobufField(from: &rest) != nil { fieldCount += 1 }
-    }
-    return 6 * message.count + 600 * fieldCount
+  /// A unary response, or a line of a stream.
+  private static func json(of message: [UInt8], after head: [UInt8], for method: EtcdMethod, expectedSize: Int = 0)
+    -> ByteBuffer
+  {
+    let text = JSONFromMessage.text(
+      of: head.isEmpty ? message : head + message, as: method.response, isStreamed: method.streaming != .unary,
+      expectedSize: expectedSize)
+    return ByteBuffer(bytes: text)
   }
 
-  private static func json(of message: [UInt8], as name: String) -> ByteBuffer {
-    ByteBuffer(bytes: JSONFromMessage.text(of: message, as: name))
+  private func fail(_ status: GRPCStatus) {
+    endCall(status)
+    finish(status, metadata: [])
   }
 
-  private func finishConversion(with json: ByteBuffer) {
+  /// - Parameter json: nil if it doesn't fit in memory.
+  private func finishConversion(with json: ByteBuffer?) {
     let steps = backlog.take() ?? []
+    guard let json else {
+      let mayHaveWritten = method.streaming == .unary && method.effect != .reads
+      return fail(GRPCStatus(mayHaveWritten ? .noMemoryAfterWrite : .noMemoryForResponse))
+    }
     _ = write(json)
     for step in steps { step() }
     // `send` has told the sender to wait. Let it continue, unless a step has started another conversion.
@@ -130,18 +127,12 @@ final class GatewayCall: CallTransport {
       hasBegun = true
       answer.begin(200, [Self.contentType, Self.grpcContentType])
     }
-    var line = ByteBuffer()
-    line.reserveCapacity(json.readableBytes + 13)  // With room for the wrapper below.
-    line.writeString("{\"result\":")
-    line.writeImmutableBuffer(json)
-    line.writeString("}\n")
-    answer.exchange.write(line)
+    answer.exchange.write(json)
     return answer.exchange.isWritable
   }
 
   func finish(_ status: GRPCStatus, metadata: [(String, String)]) {
     timer?.cancel()
-    abort = nil
     if backlog != nil {
       backlog?.append { [self] in finish(status, metadata: metadata) }
       return

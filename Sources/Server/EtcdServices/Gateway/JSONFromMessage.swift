@@ -10,11 +10,15 @@ import ProtobufWire
 struct JSONFromMessage {
   private(set) var text: [UInt8] = []
 
-  /// - Parameter message: the message's full name.
-  static func text(of wire: [UInt8], as message: String) -> [UInt8] {
+  /// - Parameters:
+  ///   - message: the message's full name.
+  ///   - isStreamed: whether to wrap the message as a line of a stream.
+  static func text(of wire: [UInt8], as message: String, isStreamed: Bool = false, expectedSize: Int = 0) -> [UInt8] {
     var writer = JSONFromMessage()
-    writer.text.reserveCapacity(wire.count / 2 * 3)  // Base64 adds a third.
+    writer.text.reserveCapacity(expectedSize)
+    if isStreamed { writer.append("{\"result\":") }
     writer.appendMessage(wire[...], message)
+    if isStreamed { writer.append("}\n") }
     return writer.text
   }
 
@@ -67,5 +71,24 @@ struct JSONFromMessage {
       }
     default: preconditionFailure("a response doesn't match its own type")
     }
+  }
+}
+
+/// Estimates of what it takes to convert a large message.
+struct ConversionCost {
+  let textSize: Int
+  /// The memory for the parsed fields, the text, and the buffer that sends it.
+  let memory: Int
+
+  init(of message: [UInt8], copiesMessage: Bool) {
+    var keyCount = 0  // Nearly every field of a large message is a key or an event.
+    message.withUnsafeBufferPointer { buffer in
+      var rest = buffer[...]
+      while !rest.isEmpty, UnsafeProtobufField(from: &rest) != nil { keyCount += 1 }
+    }
+    // Base64 adds a third, and each key has the names of its fields.
+    textSize = message.count / 3 * 4 + 120 * keyCount + 1024
+    let bufferSize = 1 << (Int.bitWidth - textSize.leadingZeroBitCount)  // A `ByteBuffer` has a power of two.
+    memory = (copiesMessage ? message.count : 0) + 150 * keyCount + textSize + bufferSize
   }
 }

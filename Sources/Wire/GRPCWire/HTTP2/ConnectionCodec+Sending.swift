@@ -97,7 +97,8 @@ extension ConnectionCodec {
     var framesLeft = frames
     while stream.backlog.count > 0 {
       let unsentCount = stream.backlog.count
-      let permitted = min(unsentCount, stream.sendWindow, peerSettings.maxFrameSize)
+      // gRPC's C core allows frames of megabytes, which every connection's output buffer would then have to hold.
+      let permitted = min(unsentCount, stream.sendWindow, peerSettings.maxFrameSize, Self.maxOutput)
       guard permitted > 0 else { return }  // The stream's next WINDOW_UPDATE resumes sending.
       guard sendWindow > 0, canWriteData, framesLeft > 0 else { return markBlocked(stream) }
       let length = min(permitted, sendWindow)
