@@ -7,7 +7,8 @@ public final class MemoryBudget: Sendable {
     private let budget: MemoryBudget?
     private let bytes: Int
 
-    fileprivate static let small = Claim(0, of: nil)
+    /// For at most ``MemoryBudget/smallBytes``.
+    public static let small = Claim(0, of: nil)
 
     fileprivate init(_ bytes: Int, of budget: MemoryBudget?) {
       self.bytes = bytes

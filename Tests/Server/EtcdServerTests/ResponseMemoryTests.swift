@@ -14,7 +14,10 @@ import Testing
   }
   private var configuration = NodeConfiguration.inMemory
 
-  init() { configuration.responseMemory = MemoryBudget(bytes: 1 << 20) { _ in 1 << 20 } }
+  init() {
+    let budget = MemoryBudget(bytes: 1 << 20) { _ in 1 << 20 }
+    configuration.responseMemory = { budget }
+  }
 
   /// A node with 2 MB of values, and room for a response of 1 MB.
   private func filledNode() async throws -> EtcdNode {

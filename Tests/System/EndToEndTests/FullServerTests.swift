@@ -108,6 +108,24 @@
       }
     }
 
+    @Test("A server that is full of small keys can replay their deletion")
+    func smallKeys() async throws {
+      let server = try await RealEtcd.startCluster(of: 1, .etch) { $0.limitMemory(toMiB: 400) }[0]
+      let etcd = try client(of: server)
+      _ = try await etcd.leaseGrant(.with { ($0.id, $0.ttl) = (7, 3600) })
+      let refusal = await #expect(throws: EtcdError.self) {
+        for batch in 0..<10_000 {
+          _ = try await etcd.txn(TxnRequest((0..<128).map { .put("/app/\(batch * 128 + $0)", lease: 7) }))
+        }
+      }
+      try #require(refusal?.isMemoryFull == true)
+      let revision = try await etcd.leaseRevoke(.with { $0.id = 7 }).header.revision
+      server.kill()
+      try await server.restart()
+      let found = try await client(of: server).range(Self.everything)
+      #expect(found.count == 0 && found.header.revision == revision)
+    }
+
     @Test("A member with little memory applies what the others answer, and replays it")
     func cappedMember() async throws {
       let members = try await RealEtcd.startCluster(of: 3, .etch) {

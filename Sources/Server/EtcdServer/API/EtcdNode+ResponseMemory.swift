@@ -41,7 +41,8 @@ extension EtcdNode {
 
   /// Reserves memory for a response or for events. Logs and counts a refusal.
   func claimMemory(_ bytes: Int) throws(EtcdError) -> MemoryBudget.Claim {
-    if let claim = configuration.responseMemory.claim(bytes) { return claim }
+    if bytes <= MemoryBudget.smallBytes { return .small }  // Spares a short script looking up the memory.
+    if let claim = configuration.responseMemory().claim(bytes) { return claim }
     metrics.oversizedResponses.add()
     logger.warning("refused a response that doesn't fit in memory", metadata: ["needed-bytes": "\(bytes)"])
     throw .noMemoryForResponse

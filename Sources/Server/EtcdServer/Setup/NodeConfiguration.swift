@@ -64,9 +64,14 @@ public struct NodeConfiguration: Sendable {
   /// The largest size of the database in bytes. 0 means ``defaultQuotaBackendBytes``, a negative number means no limit.
   public var quotaBackendBytes: Int64 = 0
   /// The memory for this node's keys and log, in bytes. It limits writes only if ``quotaBackendBytes`` is 0.
-  public var memoryBytes = SizeLimit.store.bytes
+  public var memoryBytes: Int {
+    get { memoryShare ?? SizeLimit.store.bytes }
+    set { memoryShare = newValue }
+  }
+  /// Nil for all the memory, which a short script never needs to look up.
+  private(set) var memoryShare: Int?
   /// Decides whether a response or a watch's events fit in memory.
-  var responseMemory = MemoryBudget.process
+  var responseMemory: @Sendable () -> MemoryBudget = { .process }
   /// The largest size of a request in the log, in bytes.
   public var maxRequestBytes = 1_572_864
   /// The largest number of operations in a transaction, with its nested ones.

@@ -1,6 +1,5 @@
 import EtcdAPI
 import EtcdState
-import MVCC
 
 /// Decides which commands of a batch go into the log. Call ``decide(_:by:)`` for each command in order.
 struct ProposalGate {
@@ -13,26 +12,28 @@ struct ProposalGate {
 
   private let quota: Quota
   private var size: Int64
-  /// The memory that is left, and the store to measure commands by; nil if the memory is no concern.
-  private var memory: (room: Int, store: Store)?
+  /// The memory that is left; nil if the memory is no concern.
+  private var memoryRoom: Int?
   private var hasNoSpaceAlarm: Bool
-  /// The state to check permissions against before proposing. Usually nil, because applying a command checks them.
-  private let permissions: ClusterState?
+  /// Whether to check permissions before proposing. Usually false, because applying a command checks them.
+  private let checksPermissions: Bool
+  /// Nil unless permissions are checked or memory is measured.
+  private let state: ClusterState?
 
   /// - Parameter size: the bytes of the database before the batch.
   init(_ quota: Quota, size: Int64, _ state: borrowing ClusterState) {
     self.quota = quota
     self.size = size
-    let used = Quota.memoryInUse(by: state)
-    // A nearly empty node has room for any batch, whose requests are in memory already.
-    if used > quota.memoryLimit / 8, quota.limitsMemory(of: state.membership) {
-      memory = (quota.memoryLimit - used, state.store)
+    if quota.mayRunOutOfMemory(databaseSize: size, leaseCount: state.leases.grants.count),
+      quota.limitsMemory(of: state.membership)
+    {
+      memoryRoom = quota.memoryLimit - Quota.memoryInUse(by: state)
     }
     hasNoSpaceAlarm = state.alarms.contains(.nospace)
     // After an alarm, etcd up to 3.5 applies commands without checking permissions. A forbidden command must then stay
     // out of the log, or etcd members would apply it while this member refuses it.
-    let mustCheckPermissions = state.access.isEnabled && !state.alarms.alarms.isEmpty
-    permissions = mustCheckPermissions ? copy state : nil
+    checksPermissions = state.access.isEnabled && !state.alarms.alarms.isEmpty
+    self.state = checksPermissions || memoryRoom != nil ? copy state : nil
   }
 
   mutating func decide(_ command: LogCommand, by caller: Caller) -> Decision {
@@ -40,14 +41,16 @@ struct ProposalGate {
     if case .alarm = command { hasNoSpaceAlarm = false }
     let cost = command.cost  // The estimated growth in bytes; 0 for a command that adds no data.
     if cost > 0, hasNoSpaceAlarm { return .refuse(quota.limit == nil ? EtcdError.noSpace : .noSpace(quota)) }
-    do throws(EtcdError) { try permissions?.checkPermission(for: command, of: caller) } catch { return .refuse(error) }
+    if checksPermissions {
+      do throws(EtcdError) { try state?.checkPermission(for: command, of: caller) } catch { return .refuse(error) }
+    }
     guard let limit = quota.limit, cost > 0 else { return .admit }
-    if let (room, store) = memory {
+    if let room = memoryRoom, let store = state?.store {
       let needed = Quota.memoryCost(of: command, in: store)
       guard room > 0, needed <= room + quota.memoryTolerance else {
         return .refuse(.memoryFull(limit: quota.memoryLimit))
       }
-      memory?.room -= needed
+      memoryRoom = room - needed
     }
     if size + cost < limit {
       size += cost

@@ -2,6 +2,8 @@ import EtcdAPI
 import EtcdState
 import Logging
 import MVCC
+import Platform
+import Replication
 
 /// Limits the size of the database by etcd's rule (server/etcdserver/quota.go).
 ///
@@ -14,13 +16,14 @@ import MVCC
 struct Quota: Sendable {
   /// In bytes; nil if there is none.
   let limit: Int64?
-  /// The memory that the keys and their history may take, in bytes; `Int.max` if the user has set a quota. Unlike
-  /// ``limit``, it raises no alarm, so writes work again as soon as a compaction has freed memory.
-  let memoryLimit: Int
+  private let hasExplicitLimit: Bool
+  private let memoryShare: Int?
+  private let hasLog: Bool
   private let isEmbedded: Bool
 
-  /// The memory that deleting a key takes until the next compaction, apart from a copy of the key.
-  private static let bytesPerDeletion = 180
+  /// The memory that deleting a key takes until the next compaction, apart from a copy of the key. It is also
+  /// enough to replay the deletion at a restart.
+  private static let bytesPerDeletion = 280
   /// The memory of a lease in the tables of grants and deadlines, while they grow and a checkpoint holds a copy.
   private static let bytesPerLease = 512
   /// The memory for writing a checkpoint, and for reading a WAL file at a restart. It doesn't shrink with the store.
@@ -29,17 +32,30 @@ struct Quota: Sendable {
   init(_ configuration: NodeConfiguration) {
     limit = configuration.quotaLimit
     isEmbedded = configuration.isEmbedded
-    var memory = configuration.memoryBytes
-    if case .folder = configuration.durability {
-      // A node with a log also keeps up to two chunks of its entries in memory.
-      memory -= 2 * configuration.logRetention.byteCount + min(Self.bytesForFiles, memory / 3)
-    }
-    memoryLimit = configuration.quotaBackendBytes == 0 ? memory : .max
+    hasExplicitLimit = configuration.quotaBackendBytes != 0
+    memoryShare = configuration.memoryShare
+    hasLog = if case .folder = configuration.durability { true } else { false }
+  }
+
+  /// The memory that the keys and their history may take, in bytes; `Int.max` if the user has set a quota. Unlike
+  /// ``limit``, it raises no alarm, so writes work again as soon as a compaction has freed memory.
+  var memoryLimit: Int {
+    if hasExplicitLimit { return .max }
+    let memory = memoryShare ?? SizeLimit.store.bytes
+    // A node with a log also keeps up to two chunks of its entries in memory.
+    return hasLog ? memory - 2 * LogRetention(memory: memory).byteCount - min(Self.bytesForFiles, memory / 3) : memory
+  }
+
+  /// False if the node has room for any batch, whose requests are in memory already. This is quicker than measuring:
+  /// keys need less than six times their size in the database.
+  func mayRunOutOfMemory(databaseSize: Int64, leaseCount: Int) -> Bool {
+    let size = Int(databaseSize) + leaseCount * Self.bytesPerLease
+    return size > 128 << 10 && size > memoryLimit / 8
   }
 
   /// Whether ``memoryLimit`` applies. A member of a cluster has to apply what the others accept, so it can't refuse.
   func limitsMemory(of membership: borrowing Membership) -> Bool {
-    memoryLimit != .max && (isEmbedded || membership.members.count == 1)
+    !hasExplicitLimit && (isEmbedded || membership.members.count == 1)
   }
 
   /// The memory of the keys, their history and the leases, with enough to delete every key.

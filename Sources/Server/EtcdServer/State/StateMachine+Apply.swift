@@ -22,7 +22,7 @@ extension StateMachine {
     case .reserved(let reserved):
       guard let command = entry.command else { return false }
       let growth = state.memoryByteCount(ofReplyTo: command, by: entry.caller) - reserved
-      return configuration.responseMemory.claim(EtcdNode.copiesOfResponse * growth) != nil
+      return configuration.responseMemory().claim(EtcdNode.copiesOfResponse * growth) != nil
     }
   }
 }
