@@ -25,6 +25,9 @@ extension EmbeddedCluster.Configuration {
     throw EtcdError(
       .failedPrecondition, "the data is too large for an embedded cluster of \(nodeCount); nothing was changed",
       cause: "it takes \(used >> 20) MiB, and the memory available to etch leaves \(limit >> 20) MiB for each node",
-      remedy: EtcdError.memoryFullRemedy)
+      remedy: """
+        give etch more memory, or delete keys and discard their history with `compaction REVISION --physical`, where \
+        `status` shows the revision
+        """)
   }
 }

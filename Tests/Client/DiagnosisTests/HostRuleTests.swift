@@ -119,6 +119,8 @@ struct HostRuleTests {
       13 9000 /data/member/snap/db.tmp.77
       find: '/mnt/lost+found': Permission denied
       11 10000 /mnt/etcd/member/snap/db
+      15 62500 /mnt/events/member/wal/0.tmp
+      16 28 /mnt/sparse
        14 500000 /mnt/old backup.db
       """,
     ]

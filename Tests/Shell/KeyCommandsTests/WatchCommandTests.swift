@@ -108,6 +108,7 @@ struct WatchCommandTests {
   @Test("A background watch with a pipe into grep is told of --only")
   func onlyRemedy() async throws {
     #expect(try await Aftermath("watch /a | grep DELETE &").errors.contains("`--only delete`"))
+    #expect(try await Aftermath("watch /a | tee output.log &").errors.contains("`watch KEY > FILE &`"))
   }
 
   @Test("A second key that sorts before the first is explained")

@@ -57,6 +57,7 @@
           -c 'member add b http://b:2380' -c 'lab status' -c 'put /b 1' -c 'get --prefix / --count-only'
         """)
       #expect(output.text.contains("cluster is healthy") && output.text.hasSuffix("OK\n7002\n"), "\(output)")
+      #expect(!output.text.contains("if you expect more"))
       for size in 1...2 { #expect(output.errorText.contains("too large for an embedded cluster of \(size)")) }
     }
 

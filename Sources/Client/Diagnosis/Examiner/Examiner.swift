@@ -227,6 +227,7 @@ package struct Examiner: Sendable {
     if depth == .full, hasTimeLeft { await compareIndexes(in: &observation) }
     observation.alarms = await alarms(of: observation, depth)
     observation.labQuorum = lab?.quorum
+    observation.isEmbedded = remote == nil
     observation.identityWatches = remote?.identityWatches
     observation.storageFailures = etcd.embeddedStorageFailures
     return observation

@@ -24,10 +24,12 @@ struct LargeFiles: Sendable {
         let kibibytes = Int64(size), inodes.insert(inode).inserted
       else { continue }
       let file = File(bytes: kibibytes << 10, path: String(path))
-      let inDirectory = path.hasPrefix(directory) ? path.dropFirst(directory.count) : ""
-      let isOwn =
-        inDirectory.wholeMatch(of: /\/?member\/(snap\/(db|[^\/]+\.snap(\.db)?)|wal\/[^\/]+\.(wal|tmp))/) != nil
-      if isOwn { own.append(file) } else { others.append(file) }
+      if path.contains(/\.(wal|snap|snap\.db)$|\/snap\/db$|\/[01]\.tmp$/) {
+        // Another member on this disk needs such files too.
+        if path.hasPrefix(directory.hasSuffix("/") ? directory : directory + "/") { own.append(file) }
+      } else if file.bytes > 4 << 20 {  // `find` goes by the length, which overstates a sparse file.
+        others.append(file)
+      }
     }
   }
 

@@ -14,6 +14,8 @@ package struct Observation: Sendable {
   package var alarms: [AlarmMember]?
   /// The true quorum of an embedded cluster, whose members still report a leader for a moment after losing quorum.
   var labQuorum: LabQuorum?
+  /// True if the nodes run in this process.
+  var isEmbedded = false
   /// The storage failures of embedded nodes. Always empty for a remote cluster.
   var storageFailures: [StorageFailure] = []
   /// Metrics that a load balancer returned from members that were not reached otherwise.
@@ -57,7 +59,7 @@ package struct Observation: Sendable {
 
   /// True for a single member that other machines can reach, so that it may have been meant to join them.
   package var isLoneMemberOnNetwork: Bool {
-    guard let member = members.only, !isLab, !isBehindProxy else { return false }
+    guard let member = members.only, !isEmbedded, !isBehindProxy else { return false }
     return (member.clientUrls + member.peerUrls).contains { !ClusterIdentity.isLocal($0) }
   }
 

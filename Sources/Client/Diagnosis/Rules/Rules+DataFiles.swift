@@ -38,7 +38,7 @@ extension Rules {
     }
   }
 
-  private static let neededFiles = "Never delete a member's snap/db, or its .wal, .snap and .snap.db files"
+  private static let neededFiles = "Never move or delete a member's snap/db, or its .wal, .snap and .snap.db files"
 
   static func diskSpace(_ observation: Observation) -> [Finding] {
     observation.reached.compactMap { probe in

@@ -24,7 +24,10 @@ extension Command {
 
       You can also run this command before the alarm is raised, once a database reaches 80% of its quota. If the
       databases already have enough space, for example because you increased the quota, the command only disarms the
-      alarm. The same applies to an etch node that has reached 80% of its memory limit, which raises no alarm.
+      alarm.
+
+      The command also compacts the history of an etch node that has reached 80% of its memory limit. Such a node
+      raises no alarm.
       """,
     examples: ["fix nospace"], effects: [.administers, .maintains]
   ) { try await SpaceFix(invocation: $0).run() }

@@ -20,8 +20,9 @@ extension Command {
       receiving changes, and if the cluster was wiped or restored.
 
       At a terminal, each event shows the time, the revision and the part of the value that changed. A deletion shows
-      the key's last value and its lease, and a later line says whether that lease has ended. In a flood, most events
-      are only counted. At the prompt, a pipe into a text tool such as grep gets one line for each event.
+      the key's last value and its lease, and a later line says whether that lease has ended. For whole values, use
+      --full, and --prev-kv for deleted ones. In a flood, most events are only counted. At the prompt, a pipe into a
+      text tool such as grep gets one line for each event.
 
       With `--only put` or `--only delete`, other events are not printed, and don't run the program.
 

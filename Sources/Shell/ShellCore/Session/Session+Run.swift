@@ -52,7 +52,7 @@ extension Session {
     let isCaptured = output?.result != nil  // `let` stores the output.
     try guards.admit(parsed, effects, isCaptured: isCaptured)
     if parsed.usesNode {
-      if node.growsOnDemand, let size = parsed.command.neededClusterSize { try await growIntoCluster(toBecome: size) }
+      if let size = parsed.command.neededClusterSize, node.growsOnDemand { try await growIntoCluster(toBecome: size) }
       try guards.checkIsIntendedNode(for: parsed)
       let mayBeBackup = effects.contains(.readsKeys) && parsed.redirection != nil  // `get --prefix / > FILE`
       if !effects.isDisjoint(with: .needsExistingData) || mayBeBackup {

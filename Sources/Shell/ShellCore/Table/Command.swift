@@ -71,11 +71,12 @@ package final class Command: Sendable {
 
   /// The size of the cluster that the command needs or makes; nil if a standalone node can stand in for a cluster of one.
   var neededClusterSize: Int? {
-    switch name {
-    case "member list": nil
-    case "member add": 2
-    case "raft": 1
-    default: group == .members || group == .lab ? 1 : nil
+    switch group {
+    case .members where name == "member add": 2
+    case .members where name != "member list": 1
+    case .health where name == "raft": 1
+    case .lab: 1
+    default: nil
     }
   }
 

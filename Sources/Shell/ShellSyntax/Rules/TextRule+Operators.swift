@@ -81,9 +81,8 @@ extension TextRule {
       !output.words.contains(where: { $0.origin == .bare && $0.text.contains(where: "`(*?;|&".contains) })
     else {
       var remedy = "remove the trailing &; a job can only write to a file, as in `watch KEY > FILE &`"
-      let filter = redirections.output?.words.map { $0.text.lowercased() } ?? []
-      if site.command.words.first?.text == "watch", filter.contains(where: { $0.contains("del") || $0.contains("put") })
-      {
+      let filter = redirections.output?.words.flatMap { $0.text.lowercased().split { !$0.isLetter } } ?? []
+      if site.command.words.first?.text == "watch", filter.contains(where: { ["del", "delete", "put"].contains($0) }) {
         remedy = "replace the pipe with `--only delete` or `--only put`, or remove the trailing &"
       }
       return .badArguments(
