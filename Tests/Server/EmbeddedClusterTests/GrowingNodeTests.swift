@@ -96,6 +96,16 @@ import Testing
     await node.close()
   }
 
+  @Test("A lease keeps the time that it had left")
+  func leaseTime() async throws {
+    let lease = try await node.leaseGrant(.with { $0.ttl = 600 }).id
+    func remaining() async throws -> Int64 { try await node.leaseTimeToLive(.with { $0.id = lease }).ttl }
+    try await eventually { try await remaining() < 599 }
+    try await grow()
+    #expect(try await (1..<599).contains(remaining()))
+    await node.close()
+  }
+
   @Test("Watches that are quiet, unread or ahead continue in spite of a compaction")
   func compaction() async throws {
     let (unread, ahead) = (try await openWatch(), try await openWatch(from: 7))

@@ -3,9 +3,19 @@ import EtcdState
 
 /// Keeps the data of a standalone in-memory node from changing while it is copied.
 extension EtcdNode {
-  /// Makes every write fail with ``EtcdError/stopped`` and no effect, including the revocation of an expired lease.
-  /// Reads, watches and lease renewals continue.
-  package func suspendWrites() { stateMachine.areWritesSuspended = true }
+  /// Makes every write fail with ``EtcdError/stopped`` and no effect, including the renewal of a lease and the
+  /// revocation of an expired one. Reads and watches continue.
+  ///
+  /// - Returns: the time that each lease has left.
+  package func suspendWrites() -> [Int64: Duration] {
+    stateMachine.areWritesSuspended = true
+    return stateMachine.leaseTimes
+  }
+
+  /// Gives the leases the times that they had left on the node that was copied, instead of their full TTL.
+  package func continueLeases(with times: [Int64: Duration]) {
+    if let expiry = stateMachine.setLeaseTimes(times) { scheduleExpiry(at: expiry) }
+  }
 
   package func resumeWrites() { stateMachine.areWritesSuspended = false }
 

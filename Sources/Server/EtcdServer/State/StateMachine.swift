@@ -451,6 +451,23 @@ extension StateMachine {
     return try core.withLock { core throws(EtcdError) in try core.renew(id, now: now, retry: retry) }
   }
 
+  /// The time that each lease has left.
+  var leaseTimes: [Int64: Duration] {
+    let now = now
+    return core.withLock { core in
+      core.state.leases.ids.reduce(into: [:]) { $0[$1] = core.expiry.remaining($1, now: now) }
+    }
+  }
+
+  /// - Returns: the time at which to look for expired leases, unless that is already scheduled.
+  func setLeaseTimes(_ times: [Int64: Duration]) -> Duration? {
+    let now = now
+    return core.withLock { core in
+      for (id, remaining) in times { core.expiry.set(id, deadline: now + remaining) }
+      return core.expiryToSchedule()
+    }
+  }
+
   /// The time of the next check for expired leases, if this member leads and no earlier one is scheduled.
   func expiryToSchedule() -> Duration? { core.withLock { $0.expiryToSchedule() } }
 
