@@ -1,3 +1,5 @@
+import Platform
+
 /// The next message for a watch.
 public enum WatchDelivery: Sendable {
   /// Events of complete revisions. With them, the watch is up to date as of `revision`.
@@ -140,8 +142,6 @@ public struct WatchTable: Sendable {
   /// Bytes of keys and values after which a replayed batch ends. Without this limit, many watches reading large old
   /// values could exhaust the memory.
   static let replayByteLimit = 1 << 20
-  /// The most events of one revision that are built a second time, for watches of overlapping ranges.
-  static let overlapLimit = 200_000
 
   private var watchers = WatchSlots<Watcher>()
   private var nextID: ID = 0
@@ -204,10 +204,11 @@ public struct WatchTable: Sendable {
       if !isQueued { markUnsynced(id) }
     }
     var ready = Array(batches.keys)
-    if matches.syncGeneration != syncGeneration {
-      // Some watches became synced after `matches` was computed. They read this revision from the store, because
+    if matches.syncGeneration != syncGeneration || !matches.postponed.isEmpty {
+      // The watches that became synced after `matches` was computed read this revision from the store too, because
       // matching a large write again would block other requests.
-      for (id, watcher) in watchers.all where watcher.isSynced && watcher.syncedAtGeneration > matches.syncGeneration {
+      for (id, watcher) in watchers.all where watcher.isSynced {
+        guard watcher.syncedAtGeneration > matches.syncGeneration || matches.postponed.contains(id) else { continue }
         watchers[id]!.nextRevision = max(watcher.nextRevision, revision)
         markUnsynced(id)
         ready.append(id)
@@ -219,20 +220,34 @@ public struct WatchTable: Sendable {
   /// The events of a revision for each synced watch. Watches that become synced later are not included.
   public struct Matches: Sendable {
     fileprivate let batches: [ID: EventBatch]
+    /// The watches that read the revision from the store, each in its turn, because their events don't fit together.
+    fileprivate var postponed: Set<ID> = []
     fileprivate let syncGeneration: Int
   }
 
   /// Builds a revision's events for each synced watch. Watches with the same range and options share a batch.
-  public func matches(of changes: [Change], at revision: Int64) -> Matches {
+  ///
+  /// - Parameter repeatLimit: the most events to build a second time, for watches of overlapping ranges.
+  public func matches(
+    of changes: [Change], at revision: Int64, repeatLimit: () -> Int = { SizeLimit.heap.bytes / 1024 }
+  ) -> Matches {
     var groupsByFirstID: [ID: (ids: [ID], changes: [Change])] = [:]  // One per range, keyed by its first watch.
-    var matchCount = 0
+    var repeatCount = -changes.count
+    var isTooMany = false
     for change in changes where !synced.isEmpty {
       for ids in synced.groups(matching: change.record) {
-        groupsByFirstID[ids[0], default: (ids, [])].changes.append(change)
-        matchCount += 1
+        if isTooMany {
+          groupsByFirstID[ids[0]] = (ids, [])
+        } else {
+          groupsByFirstID[ids[0], default: (ids, [])].changes.append(change)
+          repeatCount += 1
+        }
       }
-      // Matches from before every generation make all watches read the revision from the store, each in its turn.
-      if matchCount > changes.count + Self.overlapLimit { return Matches(batches: [:], syncGeneration: -1) }
+      if repeatCount > 0, repeatCount > repeatLimit() { isTooMany = true }
+    }
+    if isTooMany {
+      return Matches(
+        batches: [:], postponed: Set(groupsByFirstID.values.flatMap(\.ids)), syncGeneration: syncGeneration)
     }
     var batches: [ID: EventBatch] = [:]
     for group in groupsByFirstID.values {

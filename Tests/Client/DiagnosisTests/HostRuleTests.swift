@@ -121,7 +121,7 @@ struct HostRuleTests {
       11 10000 /mnt/etcd/member/snap/db
       15 62500 /mnt/events/member/wal/0.tmp
       16 28 /mnt/sparse
-       14 500000 /mnt/old backup.db
+       14 500000 /mnt/old backup.snap
       """,
     ]
     let found = await HostInspection(of: installation, isStopped: true) { outputs[$0[0]] ?? "" }
@@ -129,7 +129,7 @@ struct HostRuleTests {
       found.problems == [
         """
         the disk of /data has only 0 B free; the member's database and WAL take 74 MB; other large files there: \
-        /mnt/old backup.db (512 MB), /data/member/snap/db.tmp.77 (9.2 MB)
+        /mnt/old backup.snap (512 MB), /data/member/snap/db.tmp.77 (9.2 MB)
         """
       ])
   }

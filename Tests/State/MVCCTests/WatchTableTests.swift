@@ -28,11 +28,15 @@ import Testing
   @Test func `Watches of many overlapping ranges read a large revision from the store, and miss nothing`() {
     var store = Store()
     var table = WatchTable()
-    let ids = (0..<300).map { table.open(.init(range: KeyRange(key: Array("a\($0)".utf8), rangeEnd: [0])), at: 1) }
+    let ids = (0..<3).map { table.open(.init(range: KeyRange(key: Array("a\($0)".utf8), rangeEnd: [0])), at: 1) }
+    let unrelated = table.open(.init(range: KeyRange(key: Array("a".utf8))), at: 1)
     store.put("b", "")
     _ = table.publish(store.commit(), at: 2)
     for number in 0..<1000 { store.put("b\(number)", "") }
-    #expect(table.publish(store.commit(), at: 3) == ids && table.queuedEventCount == ids.count)
+    let changes = store.commit()
+    let matches = table.matches(of: changes, at: 3) { 100 }
+    #expect(table.publish(changes, at: 3, prepared: matches) == ids && table.queuedEventCount == ids.count)
+    #expect(table.isCurrent(unrelated, at: 3))
     for id in ids {
       var counts: [Int] = []
       while case .events(let batch, _)? = table.take(id, from: store) { counts.append(batch.events.count) }

@@ -24,7 +24,7 @@ struct LargeFiles: Sendable {
         let kibibytes = Int64(size), inodes.insert(inode).inserted
       else { continue }
       let file = File(bytes: kibibytes << 10, path: String(path))
-      if path.contains(/\.(wal|snap|snap\.db)$|\/snap\/db$|\/[01]\.tmp$/) {
+      if path.contains(/\/([0-9a-f-]{16,33}\.(wal|snap|snap\.db)|snap\/db|[01]\.tmp)$/) {
         // Another member on this disk needs such files too.
         if path.hasPrefix(directory.hasSuffix("/") ? directory : directory + "/") { own.append(file) }
       } else if file.bytes > 4 << 20 {  // `find` goes by the length, which overstates a sparse file.

@@ -47,7 +47,7 @@ struct Quota: Sendable {
   }
 
   /// False if the node has room for any batch, whose requests are in memory already. This is quicker than measuring:
-  /// keys need less than six times their size in the database.
+  /// keys need less than eight times their size in the database.
   func mayRunOutOfMemory(databaseSize: Int64, leaseCount: Int) -> Bool {
     let size = Int(databaseSize) + leaseCount * Self.bytesPerLease
     return size > 128 << 10 && size > memoryLimit / 8

@@ -30,17 +30,13 @@ extension Invocation {
   }
 
   /// The lines for a change, with values that may be secret masked.
-  func maskedLines(of change: KeyChange, after head: String? = nil, before tail: String = "") -> [String] {
+  func maskedLines(of change: KeyChange, after head: String? = nil) -> [String] {
     let head = head ?? change.kind.sign + label(ofKey: change.key)
     let hidden = secretPolicy.hiddenSides(from: change.old?.value, to: change.new?.value, named: change.key)
-    if hidden.old || hidden.new {
-      let lines = secretLines(of: change, hiding: hidden, after: head)
-      return [lines[0] + tail] + lines.dropFirst()
-    }
+    if hidden.old || hidden.new { return secretLines(of: change, hiding: hidden, after: head) }
     // `lines(of:)` shows no value for a deletion, so format the deleted value separately.
-    guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head, before: tail) }
-    return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(
-      after: head, before: tail)
+    guard change.new == nil, let deleted = change.old else { return lines(of: change, after: head) }
+    return ValueChange(from: nil, to: deleted.value, isNew: false, style: terminalStyle).lines(after: head)
   }
 
   /// Names the fields of a document that have changed, and shows those that are not secret.
@@ -78,7 +74,7 @@ extension Invocation {
     let tail = style.paint(event.leaseNote, TerminalStyle.dim)
     let lines =
       change.new == nil && change.old != nil
-      ? maskedLines(of: change, after: "\(head) last value", before: tail)
+      ? maskedLines(of: change, after: "\(head)\(tail)  last value")
       : lines(of: change, after: head, before: tail)
     console.writeRaw(lines.map { $0 + "\n" }.joined())
     return lines.count

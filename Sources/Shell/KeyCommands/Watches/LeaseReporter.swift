@@ -7,8 +7,8 @@ import Synchronization
 /// Tells whether the lease of a deleted key has ended. That takes a request, so the answer gets a line of its own, and
 /// no event waits for it.
 ///
-///     [1] 15:24:07 DELETE /services/web@12 last value = 10.0.0.7  had lease 694d7a3f0b1c2d04
-///     [1] lease 694d7a3f0b1c2d04 has ended (expired or revoked)
+///     [1] 15:24:07 DELETE /services/web@12  had lease 694d7a3f0b1c2d04  last value = 10.0.0.7
+///     [1] lease 694d7a3f0b1c2d04 has ended by now (expired or revoked)
 final class LeaseReporter: Sendable {
   private typealias Question = (lease: Int64, revision: Int64)
 
@@ -48,9 +48,8 @@ final class LeaseReporter: Sendable {
     let hasEnded = response.grantedTtl == 0 && response.ttl < 0
     // A member that is behind the deletion may not know yet that the lease has ended.
     guard hasEnded || (response.ttl > 0 && response.header.revision >= question.revision) else { return }
-    let state = hasEnded ? "has ended (expired or revoked)" : "is still alive"
-    let line = "\(invocation.jobLabel)lease \(leaseText(question.lease)) \(state)"
-    invocation.console.writeLine(invocation.terminalStyle.paint(line, TerminalStyle.dim))
+    let state = hasEnded ? "has ended by now (expired or revoked)" : "is still alive"
+    invocation.writeLine("\(invocation.jobLabel)lease \(leaseText(question.lease)) \(state)", style: TerminalStyle.dim)
     invocation.console.flush()
   }
 }
