@@ -15,13 +15,12 @@ struct LongWrite {
 
 extension StateMachine {
   /// Whether to put keys into an entry's reply. The writes since its proposal may have made the reply too large.
-  func returnsKeys(for entry: AppliedEntry, in state: borrowing ClusterState) -> Bool {
-    switch entry.demand {
+  func returnsKeys(for demand: ReplyDemand, replySize: () -> Int) -> Bool {
+    switch demand {
     case .none: return false
     case .small: return true
     case .reserved(let reserved):
-      guard let command = entry.command else { return false }
-      let growth = state.memoryByteCount(ofReplyTo: command, by: entry.caller) - reserved
+      let growth = replySize() - reserved
       return configuration.responseMemory().claim(EtcdNode.copiesOfResponse * growth) != nil
     }
   }
@@ -65,7 +64,9 @@ extension StateMachine.Core {
       guard let command = entry.command else { return .success(.none) }
       let keyCount = state.store.keyCount
       let storeBeforeCompaction: Store? = if case .compaction = command { state.store } else { nil }
-      let returnsKeys = prepared?.returnsKeys ?? machine.returnsKeys(for: entry, in: state)
+      let returnsKeys =
+        prepared?.returnsKeys
+        ?? machine.returnsKeys(for: entry.demand) { state.memoryByteCount(ofReplyTo: command, by: entry.caller) }
       let result = apply(
         command, by: entry.caller, returnsKeys: returnsKeys, prepared: prepared, now: begun, afterUnlock: &afterUnlock)
       if let storeBeforeCompaction, case .success = result {

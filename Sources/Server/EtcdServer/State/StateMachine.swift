@@ -141,7 +141,7 @@ extension StateMachine {
     }
     let begun = now
     var after = before
-    let returnsKeys = returnsKeys(for: entry, in: before)
+    let returnsKeys = returnsKeys(for: entry.demand) { before.memoryByteCount(ofReplyTo: command, by: entry.caller) }
     let outcome = after.apply(command, by: entry.caller, returnsKeys: returnsKeys)
     let matches = core.withLock { $0.watches }.matches(of: outcome.changes, at: after.store.revision)
     return LongWrite(
