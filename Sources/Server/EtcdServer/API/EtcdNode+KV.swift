@@ -11,22 +11,19 @@ extension EtcdNode {
     _ request: RangeRequest, by caller: Caller, countsRest: Bool, then: @escaping Completion<RangeResponse>
   ) {
     find(request, by: caller, countsRest: countsRest) { [self] result in
-      switch result {
-      case .failure(let error): then(.failure(error))
-      case .success(let found):
-        respond(then, using: found.memoryToReserve(Self.copiesOfResponse * found.memoryByteCount)) { found.response }
-      }
+      // One key is no larger than the request that stored it, so it can always be read.
+      guard case .success(let found) = result, found.keyCount > 1 else { return then(result.map { $0.response }) }
+      respond(then, using: Self.copiesOfResponse * found.memoryByteCount) { found.response }
     }
   }
 
   /// Reads a range like ``range(_:by:then:)``, but encodes the response straight from the store.
   public func encodedRange(_ request: RangeRequest, by caller: Caller, then: @escaping Completion<[UInt8]>) {
     find(request, by: caller, countsRest: true) { [self] result in
-      switch result {
-      case .failure(let error): then(.failure(error))
-      case .success(let found):
-        respond(then, using: found.memoryToReserve(found.encodedByteCount)) { found.encodedResponse }
+      guard case .success(let found) = result, found.keyCount > 1 else {
+        return then(result.map { $0.encodedResponse })
       }
+      respond(then, using: found.encodedByteCount) { found.encodedResponse }
     }
   }
 

@@ -48,8 +48,3 @@ extension EtcdNode {
     throw .noMemoryForResponse
   }
 }
-
-extension FoundKeys {
-  /// One key is no larger than the request that stored it, so it can always be read.
-  func memoryToReserve(_ bytes: @autoclosure () -> Int) -> Int { keyCount > 1 ? bytes() : 0 }
-}
