@@ -82,7 +82,8 @@ struct WatchCommandTests {
   func departures() async throws {
     let terminal = try PseudoTerminal.prompt(["--nodes", "1"])
     _ = try terminal.run("let id = lease grant 10m")
-    for key in ["/s/a", "/s/b", "/s/password"] { _ = try terminal.run("put \(key) up --lease $id") }
+    // The secret is deleted first, because the line about its lease may come before or after the next event.
+    for key in ["/s/a", "/s/password", "/s/z"] { _ = try terminal.run("put \(key) up --lease $id") }
     _ = try terminal.run("watch /s/ --prefix &")
     terminal.type("del /s/a\r")
     try terminal.wait(for: "= up")
