@@ -45,10 +45,10 @@ public final class GrowingNode: Sendable {
     switch current {
     case .grown(let cluster): return cluster
     case .standalone(let node):
-      let leaseTimes = node.suspendWrites()
+      node.suspendWrites()
       do {
         let cluster = try await boot(node)
-        try cluster.anyRunningNode().node.continueLeases(with: leaseTimes)
+        node.handOverLeases(to: try cluster.anyRunningNode().node)
         // Open the watches before the cluster takes any write, which a compaction could otherwise hide from them.
         while let watch = takeWatch(orSwitchTo: cluster) { await watch.prepare(on: cluster, after: node.revision) }
         await node.close()

@@ -106,6 +106,35 @@ import Testing
     await node.close()
   }
 
+  @Test("A lease can be renewed during the copy, and the cluster knows of it")
+  func renewalDuringCopy() async throws {
+    let lease = try await node.leaseGrant(.with { $0.ttl = 600 }).id
+    func remaining() async throws -> Int64 { try await node.leaseTimeToLive(.with { $0.id = lease }).ttl }
+    try await grow {
+      try await eventually { try await remaining() < 599 }
+      #expect(try await standalone.leaseKeepAlive(.with { $0.id = lease }).ttl == 600)
+    }
+    let inherited = try await remaining()
+    let original = standalone.stateMachine.timeToLive(.with { $0.id = lease })?.0.ttl
+    #expect(try inherited >= #require(original))
+    await node.close()
+  }
+
+  @Test("A renewal doesn't revive a lease that has expired during the copy", arguments: [true, false])
+  func lateRenewal(succeeds: Bool) async throws {
+    let lease = try await node.leaseGrant(.with { $0.ttl = 2 }).id
+    _ = try await node.put(PutRequest("/w/k", "1", lease: lease))
+    var renewal: Task<LeaseKeepAliveResponse, any Error>?
+    try? await grow {
+      try await eventually { try await standalone.leaseTimeToLive(.with { $0.id = lease }).ttl < 0 }
+      renewal = Task { try await node.leaseKeepAlive(.with { $0.id = lease }) }
+      if !succeeds { throw EtcdError.cancelled }
+    }
+    #expect(try await renewal?.value.ttl == 0)
+    #expect(try await node.range(RangeRequest("/w/k")).count == 0)
+    await node.close()
+  }
+
   @Test("Watches that are quiet, unread or ahead continue in spite of a compaction")
   func compaction() async throws {
     let (unread, ahead) = (try await openWatch(), try await openWatch(from: 7))

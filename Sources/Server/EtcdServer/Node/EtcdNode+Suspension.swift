@@ -3,18 +3,14 @@ import EtcdState
 
 /// Keeps the data of a standalone in-memory node from changing while it is copied.
 extension EtcdNode {
-  /// Makes every write fail with ``EtcdError/stopped`` and no effect, including the renewal of a lease and the
-  /// revocation of an expired one. Reads and watches continue.
-  ///
-  /// - Returns: the time that each lease has left.
-  package func suspendWrites() -> [Int64: Duration] {
-    stateMachine.areWritesSuspended = true
-    return stateMachine.leaseTimes
-  }
+  /// Makes every write fail with ``EtcdError/stopped`` and no effect, including the revocation of an expired lease.
+  /// Reads and watches continue. So do renewals, because a lock's holder would give it up if they waited for long.
+  package func suspendWrites() { stateMachine.areWritesSuspended = true }
 
-  /// Gives the leases the times that they had left on the node that was copied, instead of their full TTL.
-  package func continueLeases(with times: [Int64: Duration]) {
-    if let expiry = stateMachine.setLeaseTimes(times) { scheduleExpiry(at: expiry) }
+  /// Gives the leases of `copy` the times that they have left here, instead of their full TTL. From now on, renewals on
+  /// this node fail with ``EtcdError/stopped``.
+  package func handOverLeases(to copy: EtcdNode) {
+    if let expiry = copy.stateMachine.setLeaseTimes(stateMachine.handOverLeases()) { copy.scheduleExpiry(at: expiry) }
   }
 
   package func resumeWrites() { stateMachine.areWritesSuspended = false }

@@ -36,6 +36,8 @@ extension StateMachine {
     var sweepWaiters: [@Sendable () -> Void] = []
     /// Whether a node without a log refuses all writes.
     var areWritesSuspended = false
+    /// Whether another node has taken over the leases.
+    var hasHandedOverLeases = false
     var isClosed = false
   }
 }

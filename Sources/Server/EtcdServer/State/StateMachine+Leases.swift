@@ -77,7 +77,7 @@ extension StateMachine.Core {
   }
 
   mutating func renew(_ id: Int64, now: Duration, retry: Waker) throws(EtcdError) -> StateMachine.Renewal {
-    if isClosed || areWritesSuspended { throw .stopped }
+    if isClosed || hasHandedOverLeases { throw .stopped }
     if !isPrimary { return .notPrimary }
     guard let grant = state.leases[id], let remaining = remainingTime(of: id, now: now) else { return .gone }
     if remaining <= .zero {

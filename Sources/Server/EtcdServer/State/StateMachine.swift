@@ -451,11 +451,12 @@ extension StateMachine {
     return try core.withLock { core throws(EtcdError) in try core.renew(id, now: now, retry: retry) }
   }
 
-  /// The time that each lease has left.
-  var leaseTimes: [Int64: Duration] {
+  /// Refuses all later renewals, and returns the time that each lease has left.
+  func handOverLeases() -> [Int64: Duration] {
     let now = now
     return core.withLock { core in
-      core.state.leases.ids.reduce(into: [:]) { $0[$1] = core.expiry.remaining($1, now: now) }
+      core.hasHandedOverLeases = true
+      return core.state.leases.ids.reduce(into: [:]) { $0[$1] = core.expiry.remaining($1, now: now) }
     }
   }
 
