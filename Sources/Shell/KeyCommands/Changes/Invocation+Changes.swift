@@ -69,8 +69,9 @@ extension Invocation {
     let head =
       "\(style.paint(prefix, TerminalStyle.dim))\(style.paint(event.type)) "
       + style.paint(Quoting.name(key, at: event.kv.modRevision), TerminalStyle.key)
-    let change = KeyChange(
-      key: key, old: event.hasPrevKv ? event.prevKv : nil, new: event.type == .put ? event.kv : nil)
+    var change = KeyChange(key: key)
+    if event.hasPrevKv { change.old = event.prevKv }
+    if event.type == .put { change.new = event.kv }
     let tail = style.paint(event.leaseNote, TerminalStyle.dim)
     let lines =
       change.new == nil && change.old != nil
