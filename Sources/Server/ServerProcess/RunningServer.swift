@@ -63,7 +63,7 @@ struct RunningServer {
     if let limit = node.memoryLimit {
       guard limit < quota else { return }
       return logger.info(
-        "the memory limits the data before the space quota does; further writes will be refused",
+        "the memory limits the data before the space quota does; writes beyond that limit will be refused",
         metadata: ["memory-limit-bytes": .stringConvertible(limit)])
     }
     let memory = SizeLimit.usableMemory
