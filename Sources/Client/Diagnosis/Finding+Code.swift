@@ -124,7 +124,8 @@ extension Finding.Code {
     case .hungDisk, .slowDisk, .defragmenting, .memberRestarted, .receivingSnapshot, .oneWayLink: [.explainsDelays]
     case .memberPauses, .slowLink: [.explainsDelays, .timedByClient]
     case .memberStalled, .slowAnswers: [.timedByClient]
-    case .noSpaceAlarm, .memoryFull, .quota: [.coveredByPlans, .clusterWide]
+    case .memoryFull: [.lasting, .coveredByPlans, .clusterWide]
+    case .noSpaceAlarm, .quota: [.coveredByPlans, .clusterWide]
     case .memberUnstarted, .staleEndpoint: [.coveredByPlans]
     case .backupRunning, .riskyFlag, .diskSpace, .writeBacklog: [.alwaysWarns]
     case .noAnswer, .notPermitted, .onlyLearner, .behindProxy, .twoLeaders, .noQuorum, .snapshotsFail, .linkDown,
