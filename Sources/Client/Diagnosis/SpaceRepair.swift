@@ -7,6 +7,8 @@ package struct SpaceRepair: Sendable {
   package static let timeout = Duration.seconds(600)
   package static let timeoutFlag = "--command-timeout 10m"
   static let command: SuggestedCommand = "fix nospace"
+  /// The remedy for a memory that is filled by current keys rather than by history.
+  package static let memoryRemedy = EtcdError.memoryFullRemedy + "; `du` shows the largest directories"
   /// etcd's default request size limit. With a small quota, one such request can raise the alarm on its own.
   private static let requestSizeMax: Int64 = 1536 << 10
 
@@ -40,6 +42,11 @@ package struct SpaceRepair: Sendable {
       throw Self.refusal(
         cause: "compacting the history would not free enough space",
         remedy: Self.quotaRemedy(observation) ?? Self.keysRemedy(contents))
+    }
+    if let full = observation.reached.first(where: \.staysFullAfterCompaction) {
+      throw Self.refusal(
+        cause: "current keys or leases fill the memory of \(full.name), so compacting the history would not free enough",
+        remedy: Self.memoryRemedy)
     }
     guard let revision = observation.serving.compactMap(\.revision).min() else {
       throw Self.refusal(cause: "no member reported its current revision")

@@ -32,7 +32,10 @@ extension Store {
           for record in newest where record.lease != 0 {
             record.withKey { key in _ = store.leased.update((record.lease, key)) { _ in record } }
           }
-          store.keyByteCount = newest.reduce(0) { $0 + ($1.isTombstone ? 0 : $1.keyCount) }
+          for record in newest where !record.isTombstone {
+            store.keyByteCount += record.keyCount
+            store.currentMemoryByteCount += record.memoryByteCount
+          }
           store.heads = RecordTree(sorted: newest)
           store.history = RecordTree(sorted: history)
         }

@@ -53,6 +53,7 @@ extension Store {
     log.append(record)
     byteCount += record.fileByteCount
     memoryByteCount += record.memoryByteCount
+    if !record.isTombstone { currentMemoryByteCount += record.memoryByteCount }
     var change = Change(record: record, previous: nil)
     if let replaced, !replaced.isTombstone {
       replaced.withKey { key in
@@ -60,6 +61,7 @@ extension Store {
         if replaced.lease != 0, replaced.lease != record.lease { leased.remove((replaced.lease, key)) }
       }
       change = Change(record: record, previous: replaced)
+      currentMemoryByteCount -= replaced.memoryByteCount
       if record.isTombstone { keyByteCount -= record.keyCount }
     } else {
       keyByteCount += record.keyCount

@@ -35,6 +35,8 @@ public struct Store: Sendable {
   public internal(set) var byteCount = 0
   /// The approximate memory of all records; see ``Record/memoryByteCount``.
   public internal(set) var memoryByteCount = 0
+  /// The part of ``memoryByteCount`` that no compaction frees: the existing keys with their current values.
+  public internal(set) var currentMemoryByteCount = 0
   /// The bytes of the existing keys, without their values. Deleting the keys copies that many into tombstones.
   public internal(set) var keyByteCount = 0
 

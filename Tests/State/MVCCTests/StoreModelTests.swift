@@ -198,6 +198,7 @@ private struct ModelRun {
     #expect(try restored.texts() == store.texts())
     #expect(try restored.hash() == store.hash())
     #expect(restored.keys(of: 1) == store.keys(of: 1) && restored.keyByteCount == store.keyByteCount)
+    #expect(restored.currentMemoryByteCount == store.currentMemoryByteCount)
     // Sweeping must not change any result.
     var swept = store
     while swept.needsSweep { _ = swept.sweep(visiting: 10) }

@@ -71,6 +71,8 @@
       var history = RangeRequest("/app/", "/app0", revision: count + 1)
       history.countOnly = true
       #expect(try await client(of: server).range(history).count == count)
+      let health = try await etch("--endpoints", server.clientURL, "health", "0.1s")
+      #expect(health.status == 2 && health.text.contains("or discard the history"), "\(health)")
       let repair = try await etch(
         "--endpoints", server.clientURL, "-c", "fix nospace", "-c", "put /a 1", "-c", "status")
       #expect(repair.status == 0 && repair.text.contains("compacted revision"), "\(repair)")
@@ -85,9 +87,10 @@
       #expect(try await page("/metrics").contains("\netcd_server_proposals_failed_total 1\n"))
       #expect(server.log.contains("refusing writes, because the memory is full"))
       let health = try await etch("--endpoints", server.clientURL, "health", "0.1s")
-      #expect(health.status == 2 && health.text.contains("fix nospace"), "\(health)")
+      #expect(health.status == 2 && health.text.contains("delete keys that you no longer need"), "\(health)")
       let repair = try await etch("--endpoints", server.clientURL, "fix", "nospace")
-      #expect(repair.status == 1 && repair.errorText.contains("is still full"), "\(repair)")
+      #expect(repair.status == 1 && repair.errorText.contains("current keys or leases fill the memory"), "\(repair)")
+      #expect(try await client(of: server).range(RangeRequest("/app/", "/app0", revision: 2)).count == 1)
     }
 
     /// Each page fits, but not all of them together.

@@ -8,6 +8,7 @@ package enum Metric: String, CaseIterable, Sendable {
   case startTime = "process_start_time_seconds"
   case memory = "process_resident_memory_bytes"
   case storeMemory = "etch_store_memory_bytes"
+  case storeHistory = "etch_store_history_bytes"
   case storeMemoryLimit = "etch_store_memory_limit_bytes"
   case healthFailures = "etcd_server_health_failures"
   case authRevision = "etcd_debugging_auth_revision"

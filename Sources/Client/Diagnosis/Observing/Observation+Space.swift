@@ -79,6 +79,16 @@ extension Observation {
   }
 }
 
+extension Probe {
+  /// True if this is an etch member whose memory would be full even without any history.
+  var staysFullAfterCompaction: Bool {
+    guard let used = metrics?[.storeMemory], let history = metrics?[.storeHistory],
+      let limit = metrics?[.storeMemoryLimit]
+    else { return false }
+    return limit > 0 && used - history >= limit
+  }
+}
+
 extension String {
   /// For an error in a member's status, which is only text.
   var saysMemoryIsFull: Bool { EtcdError(.resourceExhausted, self).isMemoryFull }

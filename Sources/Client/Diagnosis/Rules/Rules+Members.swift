@@ -226,9 +226,11 @@ extension Rules {
         return Finding(
           .memberError, isOutage ? .unhealthy : .degraded, of: probe, text, remedy: remedy(forReported: error))
       }
+      if probe.staysFullAfterCompaction {
+        return Finding(.memoryFull, .unhealthy, of: probe, text, remedy: SpaceRepair.memoryRemedy)
+      }
       var finding = Finding(
-        .memoryFull, .unhealthy, of: probe, text,
-        remedy: "give the node more memory, or delete keys that you no longer need and then discard the history")
+        .memoryFull, .unhealthy, of: probe, text, remedy: "give the node more memory, or discard the history")
       finding.commands = [SpaceRepair.command]
       return finding
     }

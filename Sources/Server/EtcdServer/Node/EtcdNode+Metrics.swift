@@ -30,6 +30,9 @@ extension EtcdNode {
     register(.gauge, "etch_store_memory_bytes", "The memory of the keys, their history and the leases.") { node in
       Double(node.stateMachine.memoryInUse)
     }
+    register(.gauge, "etch_store_history_bytes", "The memory that a compaction of the whole history frees.") { node in
+      Double(node.stateMachine.historyMemory)
+    }
     register(
       .gauge, "etch_store_memory_limit_bytes", "The memory at which writes are refused, or -1 if they never are."
     ) { node in

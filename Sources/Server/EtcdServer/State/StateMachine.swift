@@ -174,6 +174,7 @@ extension StateMachine {
   var keyCount: Int { core.withLock { $0.state.store.keyCount } }
   var databaseSize: Int64 { core.withLock { $0.databaseSize } }
   var memoryInUse: Int { core.withLock { Quota.memoryInUse(by: $0.state) } }
+  var historyMemory: Int { core.withLock { $0.state.store.memoryByteCount - $0.state.store.currentMemoryByteCount } }
   var memoryRefusal: EtcdError? { core.withLock { $0.quota.memoryRefusal(in: $0.state) } }
   var alarms: [AlarmMember] { core.withLock { $0.state.alarms.alarms } }
   var membership: Membership { core.withLock { $0.state.membership } }

@@ -113,7 +113,7 @@ private struct SpaceFix {
     if let full = after.memberWithFullMemory {
       throw ShellError(
         "the memory of \(full.name) is still full", cause: "the history is gone, so current keys or leases fill it",
-        remedy: EtcdError.memoryFullRemedy + "; `du` shows the largest directories")
+        remedy: SpaceRepair.memoryRemedy)
     }
     try await disarm(through: operation.etcd)
     try await checkWritesWork(after, through: operation.etcd)
