@@ -45,7 +45,8 @@ package struct SpaceRepair: Sendable {
     }
     if let full = observation.reached.first(where: \.staysFullAfterCompaction) {
       throw Self.refusal(
-        cause: "current keys or leases fill the memory of \(full.name), so compacting the history would not free enough",
+        cause:
+          "current keys or leases fill the memory of \(full.name), so compacting the history would not free enough",
         remedy: Self.memoryRemedy)
     }
     guard let revision = observation.serving.compactMap(\.revision).min() else {

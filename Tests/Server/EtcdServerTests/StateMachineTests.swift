@@ -58,12 +58,12 @@ import Testing
     }
     let put = LogCommand.put(PutRequest("a", String(repeating: "x", count: 100_000)))
     for _ in 1...11 {
-      #expect(Quota(configuration).memoryRefusal(in: state) == nil)
+      #expect(MemoryQuota(configuration).refusal(in: state) == nil)
       #expect(decision(on: put) == .admit)
       _ = state.apply(put, by: .root)
     }
     #expect(decision(on: put) == (refuses ? .refuse(.memoryFull(limit: 1 << 20)) : .admit))
-    #expect((Quota(configuration).memoryRefusal(in: state) != nil) == refuses)
+    #expect((MemoryQuota(configuration).refusal(in: state) != nil) == refuses)
     let compaction = LogCommand.compaction(.with { $0.revision = state.store.revision })
     #expect(decision(on: .deleteRange(DeleteRangeRequest("a"))) == .admit && decision(on: compaction) == .admit)
     _ = state.apply(compaction, by: .root)

@@ -52,6 +52,7 @@
       }
       #expect(try await etcd.leaseTimeToLive(.with { ($0.id, $0.keys) = (7, true) }).keys.count == count)
       #expect(try await etcd.leaseKeepAlive(.with { $0.id = 7 }).ttl == 3600)
+      #expect(try await etcd.rangeInParts(Self.everything).kvs.count == count)
       try await readPagesAtOnce(from: server)
       // An empty request gets the largest response of every other unary RPC.
       for method in RPCs.all where method.streaming == .unary {

@@ -24,10 +24,10 @@ struct ProposalGate {
   init(_ quota: Quota, size: Int64, _ state: borrowing ClusterState) {
     self.quota = quota
     self.size = size
-    if quota.mayRunOutOfMemory(databaseSize: size, leaseCount: state.leases.grants.count),
-      quota.limitsMemory(of: state.membership)
+    if quota.memory.mayRunOut(databaseSize: size, leaseCount: state.leases.grants.count),
+      quota.memory.applies(to: state.membership)
     {
-      memoryRoom = quota.memoryLimit - Quota.memoryInUse(by: state)
+      memoryRoom = quota.memory.limit - MemoryQuota.bytesInUse(by: state)
     }
     hasNoSpaceAlarm = state.alarms.contains(.nospace)
     // After an alarm, etcd up to 3.5 applies commands without checking permissions. A forbidden command must then stay
@@ -46,9 +46,9 @@ struct ProposalGate {
     }
     guard let limit = quota.limit, cost > 0 else { return .admit }
     if let room = memoryRoom, let store = state?.store {
-      let needed = Quota.memoryCost(of: command, in: store)
-      guard room > 0, needed <= room + quota.memoryTolerance else {
-        return .refuse(.memoryFull(limit: quota.memoryLimit))
+      let needed = MemoryQuota.cost(of: command, in: store)
+      guard room > 0, needed <= room + quota.memory.tolerance else {
+        return .refuse(.memoryFull(limit: quota.memory.limit))
       }
       memoryRoom = room - needed
     }

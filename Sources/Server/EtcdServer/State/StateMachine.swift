@@ -173,9 +173,9 @@ extension StateMachine {
   }
   var keyCount: Int { core.withLock { $0.state.store.keyCount } }
   var databaseSize: Int64 { core.withLock { $0.databaseSize } }
-  var memoryInUse: Int { core.withLock { Quota.memoryInUse(by: $0.state) } }
+  var memoryInUse: Int { core.withLock { MemoryQuota.bytesInUse(by: $0.state) } }
   var historyMemory: Int { core.withLock { $0.state.store.memoryByteCount - $0.state.store.currentMemoryByteCount } }
-  var memoryRefusal: EtcdError? { core.withLock { $0.quota.memoryRefusal(in: $0.state) } }
+  var memoryRefusal: EtcdError? { core.withLock { $0.quota.memory.refusal(in: $0.state) } }
   var alarms: [AlarmMember] { core.withLock { $0.state.alarms.alarms } }
   var membership: Membership { core.withLock { $0.state.membership } }
   var isAuthEnabled: Bool { core.withLock { $0.state.access.isEnabled } }
@@ -244,7 +244,7 @@ extension StateMachine {
       response.raftAppliedIndex = core.position.index
       response.dbSizeInUse = core.databaseSize
       response.errors = core.state.alarms.alarms.map(\.statusText)
-      if let refusal = core.quota.memoryRefusal(in: core.state) { response.errors.append(refusal.message) }
+      if let refusal = core.quota.memory.refusal(in: core.state) { response.errors.append(refusal.message) }
       return response
     }
   }
