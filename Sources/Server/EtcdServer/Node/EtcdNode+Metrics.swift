@@ -30,7 +30,7 @@ extension EtcdNode {
     register(.gauge, "etch_store_memory_bytes", "The memory of the keys, their history and the leases.") { node in
       Double(node.stateMachine.memoryInUse)
     }
-    register(.gauge, "etch_store_history_bytes", "The memory that a compaction of the whole history frees.") { node in
+    register(.gauge, "etch_store_history_bytes", "The most memory that a compaction can free.") { node in
       Double(node.stateMachine.historyMemory)
     }
     register(
