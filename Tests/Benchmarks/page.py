@@ -13,6 +13,7 @@ LARGE_JOBS, SHELL, MANY_KEYS, HEALTH = "Large server workloads", "The shell", "T
 FAR, INSTRUCTIONS, DISK = "The shell with network latency", "Instructions", "Hardware limits"
 REPLAY, WORST_LAYOUT, KUBERNETES = "Replaying a WAL", "The worst key layout", "Kubernetes objects"
 LONG_OPERATIONS, DOCUMENTS = "Long operations", "Documents as values"
+CONFIGURATIONS, LOOPS = "Configuration files as values", "Loops"
 
 # The columns that several sections have.
 RATE, CPU, P99 = "Requests per second", "Server CPU per operation, µs", "p99, ms"
@@ -64,6 +65,9 @@ TABLES = {
     MANY_KEYS: "The server is etcd. For ten times as many keys, some commands need over twelve times as much CPU, and so does "
                f"etcd, above all when [reading history]({MANUAL}/time-travel.md#limits). `scaling.py` measures this.",
     DOCUMENTS: "There are 50,000 keys in etcd. Each value is about 105 bytes of JSON with seven fields.",
+    CONFIGURATIONS: "There are 5,000 keys of each format in etcd. Each value has about 300 bytes, with an image tag, two URLs and "
+                    "an `auth` section. `/large` has 1,500 of them as one JSON document, and its lines run 20 times.",
+    LOOPS: "Unless a row says otherwise, the loop is over 100 keys, and etcd is a round trip of 20 ms away.",
     WORST_LAYOUT: "Each command ran once on each of eight layouts of 300,000 keys. The baseline is `etcdctl get --prefix`, with "
                   "`--keys-only` in the first five rows. `layouts.py` prints all commands on all layouts.",
     KUBERNETES: "kube-apiserver wrote one object of each kind, which was then copied: 30,000 Events, 10,000 Pods, 6,000 "
@@ -76,7 +80,7 @@ TABLES = {
 }
 
 # These tables go to SHELL_FILE, and the others to SERVER_FILE.
-SHELL_TABLES = [SHELL, MANY_KEYS, DOCUMENTS, WORST_LAYOUT, KUBERNETES, FAR, HEALTH]
+SHELL_TABLES = [SHELL, LOOPS, MANY_KEYS, DOCUMENTS, CONFIGURATIONS, WORST_LAYOUT, KUBERNETES, FAR, HEALTH]
 SHELL_FILE, SERVER_FILE = "Tests/Benchmarks/shell.md", "Tests/Benchmarks/server.md"
 
 # The manual's figures: a title and a unit, then the figure's table, the beginning of its row's name, and its column.

@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator
 from rows import Row, Section
 
 from . import (
+    configurations,
     documents,
     far,
     fixture,
@@ -12,6 +13,7 @@ from . import (
     jobs,
     keys,
     kubernetes,
+    loops,
     machine,
     members,
     node,
@@ -49,6 +51,9 @@ SECTIONS: dict[str, Callable[[Section], Iterator[list[Row]]]] = {
     "shell": shell.scripts,
     "real work": real_work.rows,
     "documents": documents.rows,
+    "configurations": configurations.rows,
+    "far loops": loops.far,
+    "near loops": loops.near,
     "fixture": fixture.rows,
     "instructions": shell.instruction_counts,
 }
