@@ -44,12 +44,14 @@ public struct RequestLine {
     }
   }
 
-  public static func isBlank(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || (0x09...0x0d).contains(byte) }
+  @inlinable public static func isBlank(_ byte: UInt8) -> Bool {
+    byte == UInt8(ascii: " ") || (0x09...0x0d).contains(byte)
+  }
 }
 
 extension BidirectionalCollection<UInt8> {
   /// The bytes without leading and trailing spaces.
-  public var trimmed: SubSequence {
+  @inlinable public var trimmed: SubSequence {
     guard let first = firstIndex(where: { !RequestLine.isBlank($0) }),
       let last = lastIndex(where: { !RequestLine.isBlank($0) })
     else { return self[endIndex...] }

@@ -1,4 +1,5 @@
 import StoredValues
+import Synchronization
 
 /// What the name of a key, field or variable says about its value. Names match broadly, and are then exempt if they
 /// only describe a credential, as `password_file` and `token_ttl` do.
@@ -34,6 +35,7 @@ enum SecretName {
     "access", "account", "api", "auth", "client", "encryption", "license", "master", "priv", "private", "session",
     "signing", "ssh", "ssl", "tls",
   ]
+  private static let keySuffixes = [".key", "_key", "_KEY"].map { Array($0.utf8) }
   /// Final words that name a property of a credential, as in `token_ttl`.
   private static let properties: Set = [
     "algorithm", "count", "days", "enabled", "expiration", "expiry", "field", "host",
@@ -80,7 +82,20 @@ enum SecretName {
     let start = name[..<end].lastIndex { !$0.isLetter }.map { $0 + 1 } ?? 0
     let isOrdinary =
       !Self.maySuggestSecret(name[...]) && !Self.identifiers.contains(Self.words(in: name[start..<end]).last ?? "")
-    if isOrdinary { self = .ordinary } else { self.init(examining: name) }
+    self = isOrdinary ? .ordinary : Self.remembered(name)
+  }
+
+  /// Documents repeat the names of their fields, so the last few results are kept.
+  private static let recent = Mutex<[[UInt8]: SecretName]>([:])
+
+  private static func remembered(_ name: [UInt8]) -> SecretName {
+    if let known = recent.withLock({ $0[name] }) { return known }
+    let kind = SecretName(examining: name)
+    recent.withLock { recent in
+      if recent.count >= 1000 { recent.removeAll(keepingCapacity: true) }
+      if name.count <= 200 { recent[name] = kind }
+    }
+    return kind
   }
 
   init(examining name: [UInt8]) {
@@ -148,23 +163,17 @@ enum SecretName {
       let textBeforeKey = (previous + word).dropLast(ending.count)  // Ends in `api` for both `api_key` and `apikey`.
       if kindsOfKey.contains(where: textBeforeKey.hasSuffix) { return true }
       // After any other word, `key` counts only as in `server.key` or `stripe_key`, and not as in `sort-key`.
-      return word == "key" && [".key", "_key", "_KEY"].contains { segment.contains($0.utf8) }
+      return word == "key" && segment.withUnsafeBytes { keySuffixes.contains(where: $0.contains(text:)) }
     }
   }
 
   /// Splits at punctuation and digits, and before a capital letter that follows a small one.
   private static func words(in name: ArraySlice<UInt8>) -> [String] {
-    let lowercase = UInt8(ascii: "a")...UInt8(ascii: "z")
-    let capital = UInt8(ascii: "A")...UInt8(ascii: "Z")
     var words: [[UInt8]] = [[]]
     for (previous, byte) in zip([0] + name, name) {
-      if !byte.isLetter || (capital.contains(byte) && lowercase.contains(previous)) { words.append([]) }
+      if !byte.isLetter || (byte.isCapital && previous.isSmall) { words.append([]) }
       if byte.isLetter { words[words.count - 1].append(byte) }
     }
     return words.filter { !$0.isEmpty }.map { String(decoding: $0, as: UTF8.self).lowercased() }
   }
-}
-
-extension UInt8 {
-  fileprivate var isLetter: Bool { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(self | 0x20) }
 }

@@ -95,9 +95,8 @@ extension Secrets {
   /// True if the field's name looks random. A camel-case name such as `oauth2ClientId` is exempt if it resembles words:
   /// at most two digits, some capitals but no more than a quarter of its length, and vowels for at least a quarter.
   private static func hasGeneratedName(_ member: Document.Member) -> Bool {
-    guard member.key.count >= shortestToken else { return false }
+    guard hasGeneratedToken(member.key[...]) else { return false }
     let name = member.name
-    guard hasGeneratedToken(name[...]) else { return false }
     let quarter = name.count / 4
     let capitalCount = name.count(where: \.isUppercase)
     return name.count(where: \.isNumber) > 2 || capitalCount == 0 || capitalCount > quarter

@@ -18,10 +18,6 @@ package enum Secrets {
   private static let markers = ["PRIVATE KEY", "kind: Secret"].map { Array($0.utf8) }
   /// Indexed by byte: whether the byte separates names and values.
   private static let isSeparator = (UInt8.min...UInt8.max).map { " \t\r\n\"'\\=:,;&?<>{}[]()".utf8.contains($0) }
-  static let shortestToken = 12
-  private static let publicKeyPrefixes = [
-    "-----BEGIN CERTIFICATE", "-----BEGIN PUBLIC KEY", "ssh-rsa ", "ssh-ed25519 ", "ecdsa-sha2-",
-  ]
 
   // These regexes are cached, because they are slow to build. They have no closures, so threads can share them.
   private nonisolated(unsafe) static let path = /[.~]?(?:\/[a-z.][a-z\d._-]*){2,}\/?/
@@ -123,14 +119,21 @@ package enum Secrets {
     if hasSecretName, name != .withinTopic { return .name }
     // A name such as `/auth/admin` is weaker evidence, so the value must also be a single line with a token.
     if hasSecretName, hasToken, !bytes.trimmed.contains(UInt8(ascii: "\n")) { return .name }
-    let pieces = bytes.split { $0 <= UInt8(ascii: " ") || $0 == UInt8(ascii: "\"") }
     let hasMarker = bytes.withUnsafeBytes { markers.contains(where: $0.contains(text:)) }
-    if hasMarker || pieces.contains(where: hasURLUserInfo) { return .content }
+    if hasMarker || (bytes.contains(UInt8(ascii: "@")) && pieces(of: bytes).contains(where: hasURLUserInfo)) {
+      return .content
+    }
     if hasToken { return max(.token, evidence(inAssignmentsOf: bytes)) }
-    let head = String(decoding: Array(pieces.prefix(headLength).joined(separator: " ".utf8)), as: UTF8.self)
-    let looksGenerated = name != .identifier && hasGeneratedToken(head.prefix(headLength))
     if hasSecretName { return max(.topic, evidence(inAssignmentsOf: bytes)) }
-    return max(evidence(inAssignmentsOf: bytes), looksGenerated ? .appearance : .none)
+    let assigned = evidence(inAssignmentsOf: bytes)
+    guard assigned == .none, name != .identifier else { return assigned }
+    let head = Array(pieces(of: bytes, limit: headLength).joined(separator: " ".utf8))
+    return hasGeneratedToken(head[...], within: headLength) ? .appearance : .none
+  }
+
+  /// Splits at white space and double quotes.
+  private static func pieces(of text: [UInt8], limit: Int = .max) -> ArraySlice<ArraySlice<UInt8>> {
+    text.split(maxSplits: limit) { $0 <= UInt8(ascii: " ") || $0 == UInt8(ascii: "\"") }.prefix(limit)
   }
 
   /// True if the name suggests a credential, and the value doesn't rule that out. A password may well be `1234`.
@@ -142,6 +145,8 @@ package enum Secrets {
     if name == .credential { return true }
     // A location is harmless if it looks like a path or URL, and has no query string that could contain an API key.
     if name == .location { return text.contains("?") || text.prefixMatch(of: startOfLocation) == nil }
+    // A regex is slow, and neither of the two matches mere words, as in `mode: oidc`.
+    if value.allSatisfy({ $0.isLetter || " :_-".utf8.contains($0) }) { return true }
     if text.wholeMatch(of: address) != nil { return false }
     return name == .topic || text.wholeMatch(of: quantityOrHost) == nil  // Such as `10s` or `db:5432`.
   }
@@ -188,10 +193,7 @@ package enum Secrets {
       if let end = rest.lastIndex(of: UInt8(ascii: "@")) { found.append(rest[..<end]) }
     }
     let segments = tokens.flatMap { $0.split(whereSeparator: "/@".utf8.contains) }
-    return found
-      + (tokens + segments).filter {
-        $0.count >= shortestToken && hasGeneratedToken(Substring(decoding: $0, as: UTF8.self))
-      }
+    return found + (tokens + segments).filter { hasGeneratedToken($0) }
   }
 
   static func words(in text: [UInt8]) -> [ArraySlice<UInt8>] { text.split { isSeparator[Int($0)] } }
@@ -217,45 +219,8 @@ package enum Secrets {
   /// True for `postgres://joe:x@host` and `joe:x@tcp(host)/db`, but not for the image `shop:1.5@sha256:…`.
   private static func hasURLUserInfo(_ text: ArraySlice<UInt8>) -> Bool {
     // SSH has no tokens in the place of a user, so `ssh://git@host` needs a second colon, as `git@host` needs one.
-    let rest = text.trimmingPrefix("ssh://".utf8).drop { $0 != UInt8(ascii: ":") }.drop { $0 != UInt8(ascii: "@") }
+    let address = text.starts(with: "ssh://".utf8) ? text.dropFirst("ssh://".utf8.count) : text
+    let rest = address.drop { $0 != UInt8(ascii: ":") }.drop { $0 != UInt8(ascii: "@") }
     return !rest.isEmpty && (!rest.starts(with: "@sha256:".utf8) || rest.dropFirst().contains(UInt8(ascii: "@")))
-  }
-
-  /// True for 20 or more letters of both cases and digits, unless most form words, as in `AmazonS3ReadOnlyAccess`.
-  static func hasRandomToken(_ text: [UInt8]) -> Bool {
-    let small = UInt8(ascii: "a")...UInt8(ascii: "z")
-    let capital = UInt8(ascii: "A")...UInt8(ascii: "Z")
-    let digit = UInt8(ascii: "0")...UInt8(ascii: "9")
-    let hasToken = text.split { !small.contains($0) && !capital.contains($0) && !digit.contains($0) }.contains { run in
-      guard run.count >= 20, [small, capital, digit].allSatisfy({ run.contains(where: $0.contains) }) else {
-        return false
-      }
-      let inWords = run.split { !small.contains($0) }.filter { $0.count >= 3 }.joined().count
-      // Fewer than 60% of the characters belong to lowercase words.
-      return inWords * 5 < run.count * 3
-    }
-    return hasToken && !publicKeyPrefixes.contains { text.starts(with: $0.utf8) }
-  }
-
-  /// Unlike `hasRandomToken`, this also matches hashes, UUIDs and shorter mixed-case passwords.
-  static func hasGeneratedToken(_ text: Substring) -> Bool {
-    // Bytes are much faster to split than characters, and rule out most prose.
-    guard Array(text.utf8).split(separator: UInt8(ascii: " ")).contains(where: { $0.count >= shortestToken }) else {
-      return false
-    }
-    func runs(ofAtLeast length: Int, where isPart: (Character) -> Bool) -> [Substring] {
-      text.split { !$0.isASCII || !isPart($0) }.filter { $0.count >= length && $0.contains(where: \.isLetter) }
-    }
-    let hexadecimal = runs(ofAtLeast: 32) { $0.isHexDigit || $0 == "-" }
-    let alphanumeric = runs(ofAtLeast: 20) { $0.isLetter || $0.isNumber }.filter { run in
-      // Half of all random letters are capitals, unlike those of `maxIdleConnectionsPerHost`.
-      let isCamelCase = run.allSatisfy(\.isLetter) && (1...run.count / 4).contains(run.count(where: \.isUppercase))
-      return Set(run).count >= 8 && !isCamelCase
-    }
-    let mixed = runs(ofAtLeast: shortestToken) { $0.isLetter || $0.isNumber || "+/_-!#$%&*@".contains($0) }.filter {
-      run in
-      run.contains(where: \.isNumber) && run.contains(where: \.isUppercase) && run.contains(where: \.isLowercase)
-    }
-    return !hexadecimal.isEmpty || !alphanumeric.isEmpty || !mixed.isEmpty
   }
 }
