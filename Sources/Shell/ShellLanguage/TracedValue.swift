@@ -1,3 +1,5 @@
+import Synchronization
+
 /// The reasons to hide a value, from the weakest to the strongest.
 package enum SecretEvidence: Comparable, Sendable {
   case none
@@ -23,20 +25,28 @@ package enum SecretEvidence: Comparable, Sendable {
 package struct TracedValue: Sendable, Equatable {
   /// The value, or no bytes if all the secrets in it are empty strings.
   package var bytes: [UInt8]
-  package var evidence: SecretEvidence
+  private var knownEvidence: SecretEvidence
+  private var examination: Examination?
   /// The keys that the value was read from. A later line may show that they hold secrets.
   package var sourceKeys: Set<[UInt8]>
   /// The key whose whole value this is; nil if the value was computed or has another source.
   package var copiedKey: [UInt8]?
 
+  /// - Parameter examine: finds further evidence. It runs only if the evidence is needed, and only once.
   package init(
-    _ bytes: [UInt8], evidence: SecretEvidence = .none, sourceKeys: Set<[UInt8]> = [], copiedKey: [UInt8]? = nil
+    _ bytes: [UInt8], evidence: SecretEvidence = .none, sourceKeys: Set<[UInt8]> = [], copiedKey: [UInt8]? = nil,
+    examine: (@Sendable () -> SecretEvidence)? = nil
   ) {
     self.bytes = bytes
-    self.evidence = evidence
+    knownEvidence = evidence
+    examination = examine.map(Examination.init)
     self.sourceKeys = sourceKeys
     self.copiedKey = copiedKey
   }
+
+  package var evidence: SecretEvidence { max(knownEvidence, examination?.evidence ?? .none) }
+
+  package mutating func addEvidence(_ evidence: SecretEvidence) { knownEvidence = max(knownEvidence, evidence) }
 
   package var isSecret: Bool { evidence.isCarried && !bytes.isEmpty }
 
@@ -53,4 +63,21 @@ package struct TracedValue: Sendable, Equatable {
 
   /// True if the value stands in the place of a secret, as when a CI system passes an unset password.
   package var isEmptySecret: Bool { evidence != .none && bytes.isEmpty }
+}
+
+private final class Examination: Sendable, Equatable {
+  private let examine: @Sendable () -> SecretEvidence
+  private let result = Mutex<SecretEvidence?>(nil)
+
+  init(_ examine: @escaping @Sendable () -> SecretEvidence) { self.examine = examine }
+
+  var evidence: SecretEvidence {
+    result.withLock { result in
+      let evidence = result ?? examine()
+      result = evidence
+      return evidence
+    }
+  }
+
+  static func == (one: Examination, other: Examination) -> Bool { one === other }
 }

@@ -19,8 +19,10 @@ package final class ValueTrace: Sendable {
     var sourceKeys: Set<[UInt8]> = []
     /// The last value that was printed, if it is the whole value of a key.
     var lastCopy: (key: [UInt8], value: Data)?
-    /// The values of the first document's fields that etch leaves unmasked when it previews a change to that document.
-    var visibleFields: Set<[UInt8]> = []
+    /// Finds the values of the first document's fields that etch leaves unmasked when it previews a change to it.
+    var visibleFields: (@Sendable () -> Set<[UInt8]>?)?
+    /// The only value so far. A variable that gets all of it may never be shown, so it isn't examined yet.
+    var unexamined: KeyValue?
     var examinedCount = 0
     var examinedBytes = 0
   }
@@ -61,21 +63,29 @@ package final class ValueTrace: Sendable {
 
   /// Returns the command's output together with the evidence that it is secret.
   package func result(_ output: [UInt8]) -> TracedValue {
-    let state = state.withLock { $0 }
+    var state = state.withLock { $0 }
+    let copiedKey = state.lastCopy.flatMap { $0.value == Data(output) ? $0.key : nil }
+    if let key = copiedKey, state.unexamined?.key == Data(key), state.unexamined?.value == state.lastCopy?.value,
+      state.inEmptyValues == .none
+    {
+      return TracedValue(output, evidence: state.inOtherValues, sourceKeys: state.sourceKeys, copiedKey: key) {
+        Secrets.evidence(for: Data(output), named: key)
+      }
+    }
+    if let kv = state.unexamined { examine(kv, &state) }
     // Drop the documents' evidence if a program's output still has the secret fields, which can be recognised again.
     var isStillDocument: Bool { passesThroughProgram && Self.isDocument(Data(output), with: state.inDocuments) }
     // Also drop it if the output is just one of the `visibleFields`. Ignore the quotes and the newline that jq adds.
     var isVisibleField: Bool {
-      state.visibleFields.contains(output.filter { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\n") })
+      state.visibleFields?()?.contains(output.filter { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\n") }) == true
     }
-    // Both tests copy the output, so run them only if there is evidence to drop.
+    // Both tests are slow, so run them only if there is evidence to drop.
     let keepsDocumentEvidence = state.inDocuments != .none && !isStillDocument && !isVisibleField
     let evidence = max(state.inOtherValues, keepsDocumentEvidence ? state.inDocuments : .none)
     // If the only secrets were empty, there is nothing to hide. A result without bytes says so, and keeps the evidence.
     if evidence == .none, state.inEmptyValues != .none {
       return TracedValue([], evidence: state.inEmptyValues, sourceKeys: state.sourceKeys)
     }
-    let copiedKey = state.lastCopy.flatMap { $0.value.elementsEqual(output) ? $0.key : nil }
     return TracedValue(output, evidence: evidence, sourceKeys: state.sourceKeys, copiedKey: copiedKey)
   }
 
@@ -86,7 +96,7 @@ package final class ValueTrace: Sendable {
       if variable.bytes.isEmpty {
         state.inEmptyValues = max(state.inEmptyValues, variable.evidence)
       } else {
-        Self.add(variable.evidence, for: Data(variable.bytes), to: &state)
+        add(variable.evidence, isInFields: Self.isDocument(Data(variable.bytes), with: variable.evidence), to: &state)
       }
     }
   }
@@ -103,15 +113,26 @@ package final class ValueTrace: Sendable {
       state.examinedBytes += kv.value.count
       state.sourceKeys.insert(Array(kv.key))
       state.lastCopy = (Array(kv.key), kv.value)
-      Self.add(Secrets.evidence(for: kv.value, named: kv.key), for: kv.value, to: &state)
-      if passesThroughProgram, state.examinedCount == 1, state.inDocuments != .none {
-        state.visibleFields = policy.changedFields(from: nil, to: kv.value, named: kv.key)?.visibleValues ?? []
+      if state.examinedCount == 1, !passesThroughProgram { return state.unexamined = kv }
+      examine(kv, &state)
+      if state.examinedCount == 1, state.inDocuments != .none {
+        state.visibleFields = { policy.changedFields(from: nil, to: kv.value, named: kv.key)?.visibleValues }
       }
     }
   }
 
-  private static func add(_ evidence: SecretEvidence, for value: Data, to state: inout State) {
-    if isDocument(value, with: evidence) {
+  private func examine(_ kv: KeyValue, _ state: inout State) {
+    let evidence = Secrets.evidence(for: kv.value, named: kv.key)
+    var isInFields: Bool {
+      guard Secrets.areJudgedAlike(kv.key, []) else { return Self.isDocument(kv.value, with: evidence) }
+      return evidence != .none && StructuredValue(kv.value) != nil
+    }
+    add(evidence, isInFields: isInFields, to: &state)
+  }
+
+  private func add(_ evidence: SecretEvidence, isInFields: @autoclosure () -> Bool, to state: inout State) {
+    // Only a program can take a harmless field out of a document.
+    if passesThroughProgram, isInFields() {
       state.inDocuments = max(state.inDocuments, evidence)
     } else {
       state.inOtherValues = max(state.inOtherValues, evidence)

@@ -106,9 +106,9 @@ package struct Variables: Sendable {
     let ownEvidence = Secrets.evidence(forVariable: name, holding: Data(value.bytes))
     if ownEvidence != .none {
       trace.bytes = value.bytes
-      trace.evidence = max(ownEvidence, trace.evidence)
+      trace.addEvidence(ownEvidence)
     }
-    return trace.evidence != .none || !trace.sourceKeys.isEmpty ? trace : nil
+    return !trace.sourceKeys.isEmpty || trace.evidence != .none ? trace : nil
   }
 
   /// - Parameter readingEnvironment: true to take the environment's variable if etch has none of that name.
@@ -137,7 +137,7 @@ package struct Variables: Sendable {
     guard let value = value(of: name) else { return }
     var trace = value.trace ?? TracedValue(value.bytes)
     trace.bytes = value.bytes
-    trace.evidence = max(trace.evidence, .name)
+    trace.addEvidence(.name)
     traced[name] = trace
   }
 
