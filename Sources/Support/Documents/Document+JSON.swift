@@ -33,7 +33,9 @@ extension Document {
   private static func unescaped(_ string: ArraySlice<UInt8>) throws(Flaw) -> ArraySlice<UInt8> {
     // An unpaired surrogate becomes an invalid byte, so that the validation rejects it.
     let text = string.unescaped(unpairedSurrogate: [0xff])
-    guard String(validating: text, as: UTF8.self) != nil else { throw Flaw("a string is not valid Unicode") }
+    guard text.allSatisfy(UTF8.isASCII) || String(validating: text, as: UTF8.self) != nil else {
+      throw Flaw("a string is not valid Unicode")
+    }
     return text
   }
 
@@ -41,41 +43,57 @@ extension Document {
   ///
   /// - Parameter quote: encodes a string as a JSON literal.
   package func json(quote: (String) -> String = GoValue.readableJSON) throws(Flaw) -> String {
-    var text = ""
+    var text: [UInt8] = []
     try appendJSON(to: &text, quote: quote)
-    return text
+    return String(decoding: text, as: UTF8.self)
   }
 
-  private func appendJSON(to text: inout String, quote: (String) -> String) throws(Flaw) {
-    func string(_ bytes: [UInt8]) throws(Flaw) -> String {
-      guard let text = String(validating: bytes, as: UTF8.self) else {
+  private func appendJSON(to text: inout [UInt8], quote: (String) -> String) throws(Flaw) {
+    func append(_ sign: Unicode.Scalar) { text.append(UInt8(ascii: sign)) }
+    func append(string bytes: [UInt8]) throws(Flaw) {
+      if bytes.allSatisfy(\.isNeverEscaped) {
+        append("\"")
+        text += bytes
+        return append("\"")
+      }
+      guard let string = String(validating: bytes, as: UTF8.self) else {
         throw Flaw("JSON has no form for bytes that are not UTF-8", at: place)
       }
-      return quote(text)
+      text += quote(string).utf8
     }
     switch content {
     case .plain(let word):
       switch try? JSONScanner.singleValue(Array(word.utf8)[...]) {
-      case .null?, .bool?, .number?: text += word
-      default: text += quote(word)
+      case .null?, .bool?, .number?: text += word.utf8
+      default: text += quote(word).utf8
       }
-    case .text(let bytes): text += try string(bytes)
+    case .text(let bytes): try append(string: bytes)
     case .list(let items):
-      text += "["
+      append("[")
       for (index, item) in items.enumerated() {
-        if index > 0 { text += "," }
+        if index > 0 { append(",") }
         try item.appendJSON(to: &text, quote: quote)
       }
-      text += "]"
+      append("]")
     case .map(let members):
-      text += "{"
+      append("{")
       for (index, member) in members.enumerated() {
-        if index > 0 { text += "," }
-        text += try string(member.key)
-        text += ":"
+        if index > 0 { append(",") }
+        try append(string: member.key)
+        append(":")
         try member.value.appendJSON(to: &text, quote: quote)
       }
-      text += "}"
+      append("}")
+    }
+  }
+}
+
+extension UInt8 {
+  fileprivate var isNeverEscaped: Bool {
+    switch Unicode.Scalar(self) {
+    case "\"", "\\", "<", ">", "&": false
+    case " "..."~": true
+    default: false
     }
   }
 }

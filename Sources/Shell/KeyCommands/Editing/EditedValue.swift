@@ -48,11 +48,12 @@ struct EditedValue {
   /// The JSON spacing that best reproduces the length of the stored value.
   private static func closestSpacing(to stored: Data) -> PrettyJSON.Spacing? {
     let storedLength = stored.count { $0 != .newline }
-    let candidates = [PrettyJSON.Spacing.none, .afterPunctuation, .insideBrackets].map { spacing in
-      let length = PrettyJSON.text(of: stored, spacing: spacing)?.utf8.count ?? 0
-      return (spacing: spacing, distance: abs(length - storedLength))
+    var best: (spacing: PrettyJSON.Spacing, distance: Int)?
+    for spacing in [PrettyJSON.Spacing.none, .afterPunctuation, .insideBrackets] where best?.distance != 0 {
+      let distance = abs((PrettyJSON.text(of: stored, spacing: spacing)?.utf8.count ?? 0) - storedLength)
+      if distance < best?.distance ?? .max { best = (spacing, distance) }
     }
-    return candidates.min { $0.distance < $1.distance }?.spacing
+    return best?.spacing
   }
 
   /// The file extension that tells an editor the language.

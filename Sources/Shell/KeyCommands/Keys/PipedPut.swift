@@ -107,7 +107,8 @@ struct PipedPut {
 
   /// Describes the large integers that the pipeline has rounded, as some versions of jq do; nil if there are none.
   private func rounding(from source: Data, to output: Data) -> String? {
-    guard let old = try? Document(json: Array(source)).largeNumbers(), !old.isEmpty,
+    let source = Array(source)
+    guard source.hasLongNumber, let old = try? Document(json: source).largeNumbers(), !old.isEmpty,
       let new = try? Document(json: Array(output)).largeNumbers()
     else { return nil }
     // Ignore the numbers' places, because the pipeline may have moved or extracted them.
@@ -129,6 +130,17 @@ struct PipedPut {
         "the pipeline's output cannot replace the value, so nothing was written",
         cause: error.textWithoutContent.escapingControls,
         remedy: "to store it without validation, end the pipeline with `> FILE`, and then run `put KEY < FILE`")
+    }
+  }
+}
+
+extension [UInt8] {
+  /// True if 16 digits follow each other, as in every integer from 2^53 on. That is much faster to find than by parsing.
+  fileprivate var hasLongNumber: Bool {
+    var digitCount = 0
+    return contains { byte in
+      digitCount = (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) ? digitCount + 1 : 0
+      return digitCount == 16
     }
   }
 }
