@@ -64,10 +64,14 @@ package struct ColoredValue {
 
   /// The colon in `key: value` or `key:`. Nil if the text begins with a single-quoted string or a flow collection.
   private static func colonAfterKey(in text: Substring) -> Substring.Index? {
-    guard let first = text.first, !"'{[".contains(first) else { return nil }
-    let afterQuotes = first == "\"" ? text[endOfQuoted(text.utf8)...] : text
-    if let separator = afterQuotes.firstRange(of: ": ") { return separator.lowerBound }
-    return afterQuotes.last == ":" ? text.index(before: text.endIndex) : nil
+    let bytes = text.utf8
+    guard let first = bytes.first, !"'{[".utf8.contains(first) else { return nil }
+    var rest = first == UInt8(ascii: "\"") ? bytes[endOfQuoted(bytes)...] : bytes
+    while let colon = rest.firstIndex(of: UInt8(ascii: ":")) {
+      rest = rest[rest.index(after: colon)...]
+      if rest.isEmpty || rest.first == UInt8(ascii: " ") { return colon }
+    }
+    return nil
   }
 
   private static func yaml(_ lines: [Substring]) -> [Line] {
@@ -75,22 +79,27 @@ package struct ColoredValue {
     var blockColumn: Int?
     return lines.map { line in
       if let column = blockColumn, line.prefix(column + 1).allSatisfy({ $0 == " " }) { return [(line, textColor)] }
-      var rest = line.drop { $0 == " " }
-      var column = line.prefix { $0 == " " }.count
+      var rest = Substring(line.utf8.drop { $0 == UInt8(ascii: " ") })
+      var column = line.utf8.count - rest.utf8.count
       while rest.hasPrefix("- ") { rest = rest.dropFirst(2) }
-      var pieces: Line = [(line[..<rest.startIndex], "")]
-      if rest.first == "#" { return pieces + [(rest, TerminalStyle.dim)] }
+      var pieces = Line()
+      pieces.reserveCapacity(4)
+      pieces.append((line[..<rest.startIndex], ""))
+      if rest.utf8.first == UInt8(ascii: "#") { return pieces + [(rest, TerminalStyle.dim)] }
       if let colon = colonAfterKey(in: rest) {
-        column = line.distance(from: line.startIndex, to: rest.startIndex)
-        let value = rest[colon...].dropFirst().drop { $0 == " " }
-        pieces += [(rest[..<colon], nameColor), (rest[colon..<value.startIndex], "")]
+        column = line.utf8.count - rest.utf8.count
+        let value = Substring(rest.utf8[colon...].dropFirst().drop { $0 == UInt8(ascii: " ") })
+        pieces.append((rest[..<colon], nameColor))
+        pieces.append((rest[colon..<value.startIndex], ""))
         rest = value
       }
-      let beginsBlock = rest.first == "|" || rest.first == ">"
+      let first = Unicode.Scalar(rest.utf8.first ?? 0)
+      let beginsBlock = first == "|" || first == ">"
       blockColumn = beginsBlock ? column : nil
-      if beginsBlock || rest.first == "{" || rest.first == "[" { return pieces + [(rest, "")] }
+      if beginsBlock || first == "{" || first == "[" { return pieces + [(rest, "")] }
       let isScalar = Double(rest) != nil || ["true", "false", "null"].contains(rest)
-      return pieces + [(rest, isScalar ? scalarColor : textColor)]
+      pieces.append((rest, isScalar ? scalarColor : textColor))
+      return pieces
     }
   }
 }
