@@ -11,6 +11,9 @@ import SystemShell
 /// - Lines that would fail in Bash: `value(/a) = 1`, or `put /a "$N"` with N=-Xmx2g.
 /// - Values that Bash would alter, and that etch stores whole: `{"a": 1}`, or `put /a $N` with N='a b'.
 struct BashAgreement {
+  /// Cached, because a regex is slow to build.
+  private nonisolated(unsafe) static let streamRedirection = /[12&]?>(\/dev\/null|&[12])/
+
   struct Difference: Error {
     /// Names the syntax without quoting the line, which may contain a password.
     let syntax: String
@@ -39,7 +42,9 @@ struct BashAgreement {
     statement.words = statement.words.joiningNullDevices()
     let hasStreams = !line.call.innermost.first.streams.isEmpty
     if hasStreams {
-      statement.words.removeAll { $0.isBare && $0.text.wholeMatch(of: /[12&]?>(\/dev\/null|&[12])/) != nil }
+      statement.words.removeAll { word in
+        word.isBare && word.bytes.contains(UInt8(ascii: ">")) && word.text.wholeMatch(of: Self.streamRedirection) != nil
+      }
     }
     let words = usesEtchSyntax ? statement.words : statement.commandWords
     for word in words where !word.isPlainLiteral {

@@ -186,10 +186,12 @@ extension Word {
 
   /// The operator at the start of a word such as `|jq` or `<file`. `<b>text</b>` and `>=1.2` have none.
   var attachedOperator: String? {
-    guard origin == .bare, endsBare, mayBeginWithOperator,
-      // Match `|`, `>`, `>>` or a `<` without a later `>` before a name or path, or else `1>`, `2>` or `&>`.
-      let (_, sign) = text.prefixMatch(of: /(?:(<(?!.*>)|\||>>?)(?=[\w\/.~$&]))|[12&]>/)?.output
+    guard origin == .bare, endsBare, mayBeginWithOperator else { return nil }
+    let text = text
+    if ["1>", "2>", "&>"].contains(where: text.hasPrefix) { return "2>" }  // It stands for all three.
+    guard let sign = ["<", "|", ">>", ">"].first(where: text.hasPrefix), sign != "<" || !text.contains(">"),
+      let next = text.dropFirst(sign.count).first
     else { return nil }
-    return sign.map(String.init) ?? "2>"  // Also stands for `1>` and `&>`.
+    return next.isLetter || next.isNumber || "_/.~$&".contains(next) ? sign : nil  // A name or path follows.
   }
 }
