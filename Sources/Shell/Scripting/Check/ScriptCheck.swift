@@ -96,7 +96,9 @@ package final class ScriptCheck {
           try await check(line, of: kind, &runbook, readBy: reader)
         }
         hasEarlierLines = true
-        if isAutomatic, !runbook.mayPrecedePassword { reader.takeBufferedLines(Self.isSimplePut) }
+        if isAutomatic, !runbook.mayPrecedePassword {
+          reader.takeBufferedLines(SimplePut(variables: session.variables).matches)
+        }
       } catch {
         if isAutomatic, forecast.mayBeInInputLines { continue }  // The real run might get past this line.
         let error = ShellError(any: current?.line.masked(error, in: session) ?? error)
@@ -141,29 +143,9 @@ package final class ScriptCheck {
     if status == ExitStatus.success { status = error.status }
   }
 
-  // MARK: Fast paths
-
   /// True for a plain `put` or `del`, which doesn't affect how later lines are checked.
   private func isValidPlainWrite(_ statement: Statement) -> Bool {
     guard case .success(let parsed)? = session.plainLine(statement)?.command else { return false }
     return (try? invocation(of: parsed).checkOptions()) != nil
-  }
-
-  /// True for `put KEY VALUE` without a flag or any special character. Most lines of a large file need no other check.
-  private static func isSimplePut(_ line: UnsafeRawBufferPointer) -> Bool {
-    let space = UInt8(ascii: " ")
-    guard line.starts(with: "put ".utf8), line.last != space else { return false }
-    var wordCount = 0
-    for index in 4..<line.count {
-      let byte = line[index]
-      let beginsWord = line[index - 1] == space
-      if beginsWord { wordCount += 1 }
-      switch Unicode.Scalar(byte) {
-      case "a"..."z", "A"..."Z", "0"..."9", "/", ".", "_", ":": break
-      case "-", " ": if beginsWord { return false }
-      default: return false
-      }
-    }
-    return wordCount == 2
   }
 }
