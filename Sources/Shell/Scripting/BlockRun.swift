@@ -14,6 +14,8 @@ package protocol BlockHost {
   mutating func fail(with error: any Error, in statement: Statement) throws
   /// The error to throw for a failure after which nothing may run.
   mutating func stop(at error: any Error, in statement: Statement) -> any Error
+  /// Sends the writes that `--batch` has queued, unless `line` is about to run and can't depend on them.
+  mutating func sendWrites(before line: Line?) async throws
   /// Returns false to leave the loop to the caller.
   func takeOver(loop: Block) async throws -> Bool
   /// Called before the first round of a loop. `items` is nil for `while` and `until`.
@@ -148,13 +150,13 @@ package struct BlockRun<Host: BlockHost> {
     try await host.approve(loopOver: nil)
     // The keys of a dry run don't change while it waits.
     let waitsInVain = isDryRun && body.waits
-    try await session.withWriteLog { $0.journal }.grouping(as: word.text) {
+    try await runAsOneCommand(named: word) { run in
       while true {
-        let skippedCount = session.script.skippedSteps.count
-        guard case .yes = try await run(condition) else { return }
-        if !waitsInVain, case .leaveLoop = try await run(body) { return }
-        if waitsInVain || session.script.skippedSteps.count > skippedCount {
-          throw host.stop(at: heldWrites.unknownCourse("when the loop ends", at: word), in: header)
+        let skippedCount = run.session.script.skippedSteps.count
+        guard case .yes = try await run.run(condition) else { return }
+        if !waitsInVain, case .leaveLoop = try await run.run(body) { return }
+        if waitsInVain || run.session.script.skippedSteps.count > skippedCount {
+          throw run.host.stop(at: run.heldWrites.unknownCourse("when the loop ends", at: word), in: header)
         }
       }
     }
@@ -170,8 +172,9 @@ package struct BlockRun<Host: BlockHost> {
         parts.append(AnySequence(stride(from: first, through: last, by: first <= last ? 1 : -1).lazy.map(Item.init)))
         count += abs(last - first) + 1
       case .text(let step):
+        let line = session.line(step)
+        try await host.sendWrites(before: line)
         try host.reach(step.statement)
-        let line = session.line(step.statement)
         do {
           let found = try await session.items(in: line)
           parts.append(AnySequence(found.items))
@@ -185,15 +188,26 @@ package struct BlockRun<Host: BlockHost> {
     let items = AnySequence(parts.joined())
     try await host.approve(loopOver: (items, count))
     let loop = RunningLoop(of: name, exclusions: exclusions, runsFile: true)
-    try await session.withWriteLog { $0.journal }.grouping(as: word.text) {
-      try await RunningLoop.$current.withValue(loop) {
-        for item in items {
-          try checkCancellation(at: Statement(words: [word], line: word.line))
-          session.changeVariables { $0.bind(name, to: item) }
-          loop.begin(item)
-          if case .leaveLoop = try await run(body) { return }
-        }
+    try await runAsOneCommand(named: word) { run in
+      try await loop.run(over: items, in: run.session) {
+        try run.checkCancellation(at: Statement(words: [word], line: word.line))
+        if case .leaveLoop = try await run.run(body) { return false }
+        return true
       }
+    }
+  }
+
+  /// Runs the rounds of a loop. `undo` reverts their writes together, so no batch crosses its ends.
+  private mutating func runAsOneCommand(named word: Word, _ rounds: (inout Self) async throws -> Void) async throws {
+    try await host.sendWrites(before: nil)
+    try await session.withWriteLog { $0.journal }.grouping(as: word.text) {
+      do {
+        try await rounds(&self)
+      } catch {
+        try await host.sendWrites(before: nil)
+        throw error
+      }
+      try await host.sendWrites(before: nil)
     }
   }
 }

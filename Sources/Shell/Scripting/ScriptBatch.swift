@@ -6,9 +6,9 @@ import ShellLanguage
 import ShellSyntax
 import ShellTerminal
 
-/// Implements `--batch`: queues consecutive lines that each put or delete one key, and sends them together.
-struct ScriptBatch {
-  struct Write {
+/// Implements `--batch`: queues consecutive commands that each put or delete one key, and sends them together.
+package struct ScriptBatch: Sendable {
+  package struct Write: Sendable {
     let line: Line
     fileprivate let invocation: Invocation
     fileprivate let operation: RequestOp
@@ -18,15 +18,15 @@ struct ScriptBatch {
   private var lines: ArraySlice<Write> = []
   private var queue = WriteQueue()
 
-  init(in session: Session) { self.session = session }
+  package init(in session: Session) { self.session = session }
 
-  var isEmpty: Bool { lines.isEmpty }
+  package var isEmpty: Bool { lines.isEmpty }
 
   /// The first line that hasn't been sent.
   var next: Statement? { lines.first?.line.statement }
 
   /// Prepares a line for batching. Returns nil if it must run on its own, as does any line with an error.
-  func prepareWrite(for line: Line, on output: Console?) async -> Write? {
+  package func prepareWrite(for line: Line, on output: Console?) async -> Write? {
     let position = session.position
     let settings = position.settings
     let viewpoint = position.viewpoint
@@ -36,6 +36,8 @@ struct ScriptBatch {
       let plainWrite = parsed.command.plainWrite,
       parsed.effects == .writesKeys, !parsed.flags.isGiven(GlobalFlags.commandTimeout)
     else { return nil }
+    // A batch would bypass the guard for the keys that a loop has excluded.
+    if RunningLoop.current?.hasExclusions == true { return nil }
     // A key with an empty variable, a null or a wildcard needs checks that only an unbatched run makes.
     if parsed.words[0].hasEmptyVariableAsSegment || parsed.words.contains(where: { $0.flaw != nil }) { return nil }
     if settings.expandsPatterns, parsed.words[0].hasActiveWildcard { return nil }
@@ -45,6 +47,7 @@ struct ScriptBatch {
     do {
       let guards = Guards(session, settings, viewpoint)
       try guards.checkForm(of: parsed, isCaptured: false)
+      try guards.checkKeys(of: parsed, mayWrite: true)
       try invocation.checkFormat()
       try guards.checkIsIntendedNode(for: parsed)
       try await session.checkCluster(before: parsed, mayWrite: true, settings)
@@ -54,9 +57,9 @@ struct ScriptBatch {
     }
   }
 
-  func hasRoom(for write: Write) -> Bool { queue.hasRoom(for: write.operation) }
+  package func hasRoom(for write: Write) -> Bool { queue.hasRoom(for: write.operation) }
 
-  mutating func add(_ write: Write) {
+  package mutating func add(_ write: Write) {
     if lines.isEmpty { lines = [] }  // Releases the sent lines, which an empty slice still retains.
     lines.append(write)
     queue.add(write.operation)
@@ -65,7 +68,7 @@ struct ScriptBatch {
   /// Sends the next group of queued lines in one request.
   ///
   /// - Parameter onResult: called for each sent line, with a function that prints its result or throws its error.
-  mutating func sendNext(_ onResult: (Line, _ printResult: () async throws -> Void) async -> Void) async {
+  package mutating func sendNext(_ onResult: (Line, _ printResult: () async throws -> Void) async -> Void) async {
     let etcd = session.jobs.fence(session.etcd) ?? session.etcd  // Writes must fail if the script has lost a lock.
     let (count, result) = await CommandTimeout.$current.withValue(session.node.commandTimeout) {
       await queue.sendNext(on: etcd)
@@ -87,11 +90,10 @@ struct ScriptBatch {
       if !failure.isRefusal { record(first, nil) }  // The write may have been applied.
       var error = ShellError(await first.invocation.explained(failure))
       if count > 1 {
-        let batchCause =
-          """
-          lines \(first.line.statement.line) to \(last.line.statement.line) were sent as one batch, so either all or \
-          none of them were applied
-          """
+        let (start, end) = (first.line.statement.line, last.line.statement.line)
+        // A loop sends a line many times.
+        let writes = end - start + 1 < count ? "\(count) writes, from this one on," : "lines \(start) to \(end)"
+        let batchCause = "\(writes) were sent as one batch, so either all or none of them were applied"
         error.cause = error.cause.map { "\($0); \(batchCause)" } ?? batchCause
       }
       await onResult(first.line) { throw error }

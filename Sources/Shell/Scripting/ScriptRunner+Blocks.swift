@@ -30,7 +30,7 @@ extension ScriptRunner {
       if guardsLaterLines || block.steps.contains(where: \.wantsAnswer) { stop(&outcome) }
       return
     }
-    var host = ScriptHost(runner: self, runbook: runbook, outcome: outcome)
+    var host = ScriptHost(runner: self, runbook: runbook, outcome: outcome, batch: ScriptBatch(in: session))
     host.runner.interrupts = nil  // Ctrl-C ends the whole block.
     host.outcome.isInBlock = true
     host.outcome.failureInBlock = nil
@@ -50,6 +50,7 @@ private struct ScriptHost: BlockHost {
   var runner: ScriptRunner
   var runbook: Runbook
   var outcome: ScriptRunner.Outcome
+  var batch: ScriptBatch
   var exitRequest: ExitRequest?
 
   var session: Session { runner.session }
@@ -57,25 +58,46 @@ private struct ScriptHost: BlockHost {
   /// Runs the block, and returns the state after it.
   func running(_ block: Block) async -> ScriptHost {
     var run = BlockRun(in: self)
-    do {
-      try await run.run(whole: block)
-      return run.host
-    } catch {
-      var host = run.host
-      host.exitRequest = error as? ExitRequest
-      if host.exitRequest == nil { runner.stop(&host.outcome) }
-      return host
-    }
+    var failure: (any Error)?
+    do { try await run.run(whole: block) } catch { failure = error }
+    var host = run.host
+    do { try await host.sendWrites(before: nil) } catch { failure = error }
+    host.exitRequest = failure as? ExitRequest
+    if failure != nil, host.exitRequest == nil { runner.stop(&host.outcome) }
+    return host
   }
 
   mutating func run(_ step: Block.Step) async throws -> StepResult {
-    let (line, kind) = runbook.read(step.statement)
+    let (line, kind) = runbook.read(step)
+    if runner.isBatched, step.use == .statement, kind.isOwn,
+      let write = await batch.prepareWrite(for: line, on: runner.output)
+    {
+      if !batch.hasRoom(for: write) { try await sendWrites(before: nil) }
+      batch.add(write)
+      return .done
+    }
+    if !batch.isEmpty { try await sendWrites(before: kind.isOwn ? line : nil) }
     let result = try await runner.admitAndRun(
       step.statement, as: line.placed(as: step), of: kind, step: step, &runbook, &outcome)
     // What depends on the answer may guard the later lines, so an error in its place stops even `keep-going`.
     if case .failed = result, step.wantsAnswer { throw Stop() }
     if outcome.isOver { throw Stop() }
     return result
+  }
+
+  mutating func sendWrites(before line: Line?) async throws {
+    guard let next = batch.next, runner.echoes || line?.onlyComputes != true else { return }
+    // A test may have failed since these writes were queued. Without a batch, they would have been made by then.
+    let wasOver = exchange(&outcome.isOver, with: false)
+    if !Task.isCancelled {
+      await runner.send(&batch, &outcome)
+    } else if !wasOver {
+      _ = stop(at: CancellationError(), in: next)
+    }
+    if !outcome.isOver, batch.isEmpty { return outcome.isOver = wasOver }
+    outcome.isOver = outcome.isOver || wasOver
+    batch = ScriptBatch(in: session)
+    throw Stop()
   }
 
   mutating func reach(_ statement: Statement) throws { if !runner.begin(statement, &outcome) { throw Stop() } }

@@ -25,8 +25,8 @@ package struct ScriptRunner: Sendable {
   package var interpreter: (@Sendable (Statement) async throws -> Void)?
   /// Lets a prompt without a line editor continue a line that ends in `&&`, `||` or `|`.
   package var continuation: LineContinuation?
-  private let echoes: Bool
-  private let isBatched: Bool
+  let echoes: Bool
+  let isBatched: Bool
 
   package init(
     session: Session, reader: ScriptReader, interrupts: InterruptSource? = nil, isStartupFile: Bool = false,
@@ -39,8 +39,7 @@ package struct ScriptRunner: Sendable {
     self.output = output
     self.isSourced = isSourced
     echoes = session.settings.echoes
-    // A batch would bypass the guard for the keys that a loop has excluded.
-    isBatched = session.settings.writes == .batched && RunningLoop.current?.hasExclusions != true
+    isBatched = session.settings.writes == .batched
   }
 
   struct Outcome {
@@ -181,7 +180,7 @@ package struct ScriptRunner: Sendable {
     return nil
   }
 
-  private func send(_ batch: inout ScriptBatch, _ outcome: inout Outcome) async {
+  func send(_ batch: inout ScriptBatch, _ outcome: inout Outcome) async {
     while !outcome.isOver, let next = batch.next, begin(next, &outcome) {
       await batch.sendNext { line, printResult in
         let statement = line.statement

@@ -1,4 +1,5 @@
 import Keyspace
+import Scripting
 import ShellCore
 import ShellLanguage
 import ShellPrompt
@@ -68,35 +69,87 @@ private struct LoopRun {
     try await session.withWriteLog { $0.journal }.grouping(as: invocation.command.name) {
       let runsFile = loop.sample.layers.contains { $0.effects.contains([.runsLines, .readsFiles]) }
       let running = RunningLoop(of: loop.name, exclusions: exclusions.map { [$0] } ?? [], runsFile: runsFile)
-      try await RunningLoop.$current.withValue(running) {
-        try await runCommand(for: items, on: output)
+      var rounds = Rounds(of: items, loop: loop, invocation: invocation, output: output)
+      try await running.run(over: items, in: session) {
+        try await rounds.runNext()
+        return true
       }
+      try await rounds.sendWrites()
+    }
+  }
+}
+
+/// Runs the command of an `each` for one item after the other.
+private struct Rounds {
+  private let items: [Item]
+  private let loop: Loop
+  private let invocation: Invocation
+  private let output: Console?
+  private var batch: ScriptBatch?
+  /// Leaves out the items whose writes are still queued.
+  private var doneCount = 0
+
+  private var session: Session { invocation.session }
+
+  init(of items: [Item], loop: Loop, invocation: Invocation, output: Console?) {
+    self.items = items
+    self.loop = loop
+    self.invocation = invocation
+    self.output = output
+    // `let` stores a result for each item, such as the revision of its write.
+    if session.settings.writes == .batched, session.mode == .script, output?.result == nil {
+      batch = ScriptBatch(in: session)
     }
   }
 
-  private func runCommand(for items: [Item], on output: Console?) async throws {
-    for (index, item) in items.enumerated() {
-      session.changeVariables { $0.bind(loop.name, to: item) }
-      RunningLoop.current?.begin(item)
-      let line = session.line(of: loop)
-      do {
-        try Task.checkCancellation()
-        try await session.run(try line.validCommand(), on: output)
-        if let result = output?.result {
-          output?.flush()
-          result.endItem()
-        }
-      } catch let request as ExitRequest {
-        throw request
-      } catch {
-        let total = items.count == 1 ? "1 item" : "\(items.count) items"
-        let progress =
-          session.stagedOverlay == nil ? "\(index) of \(total) done" : "nothing was written"
-        let stop = "`each` stopped at \(item.shown(in: session)): \(progress)"
-        guard error is ExitAfterReport else { throw invocation.failure(line.masked(error, in: session), leaving: stop) }
-        invocation.inform(stop)
-        throw error
-      }
+  /// The loop's variable must have the item.
+  mutating func runNext() async throws {
+    let line = session.line(of: loop)
+    if !Task.isCancelled, let write = await batch?.prepareWrite(for: line, on: output) {
+      if batch?.hasRoom(for: write) == false { try await sendWrites() }
+      batch?.add(write)
+      return
     }
+    try await sendWrites()
+    do {
+      try Task.checkCancellation()
+      try await session.run(try line.validCommand(), on: output)
+    } catch {
+      throw stop(at: line.masked(error, in: session))
+    }
+    if let result = output?.result {
+      output?.flush()
+      result.endItem()
+    }
+    doneCount += 1
+  }
+
+  mutating func sendWrites() async throws {
+    let session = session
+    while batch?.isEmpty == false {
+      if Task.isCancelled { throw stop(at: CancellationError()) }
+      var (count, failure) = (0, (any Error)?.none)
+      await batch?.sendNext { line, printResult in
+        do {
+          try await printResult()
+          count += 1
+        } catch {
+          failure = failure ?? line.masked(error, in: session)
+        }
+      }
+      doneCount += count
+      if let failure { throw stop(at: failure) }
+    }
+  }
+
+  /// Adds to an error how far the loop has come.
+  private func stop(at error: any Error) -> any Error {
+    if error is ExitRequest { return error }
+    let total = items.count == 1 ? "1 item" : "\(items.count) items"
+    let progress = session.stagedOverlay == nil ? "\(doneCount) of \(total) done" : "nothing was written"
+    let stop = "`each` stopped at \(items[doneCount].shown(in: session)): \(progress)"
+    guard error is ExitAfterReport else { return invocation.failure(error, leaving: stop) }
+    invocation.inform(stop)
+    return error
   }
 }

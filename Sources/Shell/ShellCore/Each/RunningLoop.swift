@@ -9,6 +9,9 @@ import Synchronization
 package final class RunningLoop: Sendable {
   @TaskLocal package static var current: RunningLoop?
 
+  /// nginx allows 128 calls at once on a connection.
+  private static let lookahead = 128
+
   /// Those of this loop and the outer ones.
   let exclusions: [ListingExclusions]
   /// True if the loop has several commands, as a block or a sourced file has.
@@ -17,7 +20,8 @@ package final class RunningLoop: Sendable {
   private let outer = current
   /// The name of the variable.
   private let name: String
-  private let item = Mutex(Item.placeholder)
+  /// The current item, and some that follow it.
+  private let items = Mutex<ArraySlice<Item>>([.placeholder])
   private let claims = Mutex(Claims())
 
   package init(of name: String, exclusions own: [ListingExclusions], runsFile: Bool) {
@@ -47,15 +51,35 @@ package final class RunningLoop: Sendable {
     }
   }
 
-  package func begin(_ item: Item) { self.item.withLock { $0 = item } }
+  /// Runs a round for each item, with the item in the loop's variable, until a round returns false.
+  package func run(over all: some Sequence<Item>, in session: Session, _ round: () async throws -> Bool) async throws {
+    var iterator = all.makeIterator()
+    try await Self.$current.withValue(self) {
+      while true {
+        var group: [Item] = []
+        while group.count < Self.lookahead, let item = iterator.next() { group.append(item) }
+        if group.isEmpty { return }
+        for index in group.indices {
+          session.changeVariables { $0.bind(name, to: group[index]) }
+          items.withLock { $0 = group[index...] }
+          guard try await round() else { return }
+        }
+      }
+    }
+  }
 
-  package var remedyForSharedKey: String { Loop.remedyForSharedKey(of: item.withLock { $0 }, named: name) }
+  var item: Item { items.withLock { $0[$0.startIndex] } }
+
+  /// Some of the items after the current one.
+  var nextItems: ArraySlice<Item> { items.withLock { $0.dropFirst() } }
+
+  package var remedyForSharedKey: String { Loop.remedyForSharedKey(of: item, named: name) }
 
   /// Records that the current item copies or moves a value there. Returns false if an earlier item has done so. A
   /// sourced file's copies don't count, because it may use one key for one item after the other.
   package func claim(_ destination: Destination, isMove: Bool = false) throws(ShellError) -> Bool {
     guard isMove || !runsFile else { return true }
-    let item = item.withLock { $0.bytes }
+    let item = item.bytes
     let isFree = try claims.withLock { claims throws(ShellError) in try claims.add(destination, for: item) }
     return try (outer?.claim(destination, isMove: isMove) ?? true) && isFree
   }

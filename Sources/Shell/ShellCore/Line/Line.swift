@@ -113,6 +113,14 @@ package struct Line: Sendable {
     return try command.get()
   }
 
+  /// True for a test or an assignment that runs no other command, and prints nothing.
+  package var onlyComputes: Bool {
+    guard mistake == nil, case .success(let parsed) = command, parsed.pending == nil, parsed.redirection == nil else {
+      return false
+    }
+    return parsed.command.isTest || parsed.command.syntax == .variable || parsed.command.name == "true"
+  }
+
   /// The problem for which ``command`` has failed; nil if it hasn't, or if no rule on text is the reason.
   package var problem: Problem? {
     guard case .failure(let error) = command else { return nil }

@@ -52,6 +52,8 @@ package indirect enum LineKind: Sendable {
     if commands.contains(where: { !$0.isSubstituted && Self.callsClient($0, table) }) { self = .compound }
   }
 
+  package var isOwn: Bool { if case .own = self { true } else { false } }
+
   package var pasted: PastedCommand? { if case .client(let pasted) = self { pasted } else { nil } }
 
   /// The command without a program's name and settings; nil if the statement has none of these.

@@ -19,9 +19,15 @@ extension Runbook {
 
   /// Classifies a script's statement, and parses the command that it stands for.
   package func read(_ statement: Statement) -> (line: Line, kind: LineKind) {
+    read(statement) { session.line(statement) }
+  }
+
+  package func read(_ step: Block.Step) -> (line: Line, kind: LineKind) { read(step.statement) { session.line(step) } }
+
+  private func read(_ statement: Statement, asItIs: () -> Line) -> (line: Line, kind: LineKind) {
     let kind = LineKind(statement, session.table, session.settings, exported: session.script.exported)
     if let pasted = kind.pasted { return (session.line(pasted.statement).pasted(asEtcdctl: pasted.isForEtcdctl), kind) }
-    return (session.line(kind.unwrapped ?? statement), kind)
+    return (kind.unwrapped.map(session.line) ?? asItIs(), kind)
   }
 
   /// True for a line without a command that follows a line which needs a password, or that is a lone word in a file.
@@ -62,7 +68,7 @@ extension Runbook {
     case .own, .prefixed, .compound:
       if case .own = kind, let error = errorWithSystemMeaning(of: line) { throw error }
       if case .own = kind { try refuseHomeDirectory(in: line.statement) }
-      if LineKind.substitutesClient(line.statement, session.table) { try recordClientLine() }
+      if !line.onlyComputes, LineKind.substitutesClient(line.statement, session.table) { try recordClientLine() }
       if let refusal = refusal(ofBashCommandIn: line) {
         if isShellScript { throw refusal }
         pendingRefusal = pendingRefusal ?? refusal

@@ -14,6 +14,10 @@ extension Session {
     plainLine(statement) ?? Line(statement, table, settings, expander)
   }
 
+  package func line(_ step: Block.Step) -> Line {
+    plainLine(step.statement) ?? line(step.statement, parsedAs: step.call(parsedBy: parser))
+  }
+
   /// Binds a statement's tree to the session's variables.
   package func line(_ statement: Statement, parsedAs call: Call) -> Line {
     Line(statement, parsedAs: call, table, expander)

@@ -69,6 +69,8 @@ struct PromptBlock: BlockHost {
 
   func reach(_ statement: Statement) {}
 
+  func sendWrites(before line: Line?) {}
+
   func fail(with error: any Error, in statement: Statement) throws { throw stop(at: error, in: statement) }
 
   func stop(at error: any Error, in statement: Statement) -> any Error {
@@ -129,7 +131,10 @@ struct PromptBlock: BlockHost {
 extension Translator {
   /// A branch never depends on a translated command, whose "no" may not be that of the command that was typed.
   fileprivate func translate(_ step: Block.Step) -> [Translation] {
-    step.use == .answer || step.use == .listWord ? [untranslated(step.statement)] : translate(single: step.statement)
+    var translator = self
+    translator.step = step
+    if step.use == .answer || step.use == .listWord { return [translator.untranslated(step.statement)] }
+    return translator.translate(single: step.statement)
   }
 
   /// Throws for `if cat /app/port`, where `cat` would be the system's, although it reads a key on a line of its own.

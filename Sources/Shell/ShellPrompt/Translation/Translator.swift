@@ -14,6 +14,8 @@ struct Translator: Sendable {
   var settings = Settings()
   var variables = Variables()
   var exported: [String: Word] = [:]  // The variables from earlier `export` lines.
+  /// The command of a block that is being translated. It remembers its tree from one round of a loop to the next.
+  var step: Block.Step?
 
   /// The most prefixes such as `sudo` to skip before a command's name. The limit keeps each keystroke fast.
   private static let prefixLimit = 8
@@ -78,7 +80,9 @@ struct Translator: Sendable {
   }
 
   func parse(_ statement: Statement) -> Line {
-    Line(statement, table, settings, VariableExpander(variables, table, keepsDocuments: !settings.isStrict))
+    let known = step?.statement == statement ? step?.call(parsedBy: parser) : nil
+    let expander = VariableExpander(variables, table, keepsDocuments: !settings.isStrict)
+    return Line(statement, parsedAs: known ?? parser.parse(statement), table, expander)
   }
 
   /// The possible meanings of the innermost command, such as the `ll` in `time ll`, best first.

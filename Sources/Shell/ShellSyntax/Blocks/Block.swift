@@ -1,4 +1,5 @@
 import ShellLanguage
+import Synchronization
 
 /// The syntax tree of a list, a condition or a loop. Its leaves are statements with a single command.
 ///
@@ -33,11 +34,31 @@ package indirect enum Block: Sendable {
     }
 
     package let statement: Statement
-    package var use = Use.statement
+    package var use: Use
     /// True before `|| true`.
     package var isAnswerIgnored = false
+    private let last = LastParse()
+
+    init(statement: Statement, use: Use) {
+      self.statement = statement
+      self.use = use
+    }
 
     package var wantsAnswer: Bool { use == .answer || use == .optionalAnswer }
+
+    /// The command's tree. A loop parses it again only if an alias has changed.
+    package func call(parsedBy parser: Parser) -> Call {
+      last.result.withLock { last in
+        if let last, last.aliases == parser.aliases { return last.call }
+        let call = parser.parse(statement)
+        last = (call, parser.aliases)
+        return call
+      }
+    }
+  }
+
+  private final class LastParse: Sendable {
+    let result = Mutex<(call: Call, aliases: [String: [Word]])?>(nil)
   }
 
   /// A word in the list of a `for`.
