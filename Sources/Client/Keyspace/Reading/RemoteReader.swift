@@ -14,7 +14,7 @@ package protocol RemoteReader: AnyObject, Sendable {
 
 extension Etcd {
   /// Reads a range, and fails if the response is larger than `bytes`.
-  func range(_ request: RangeRequest, atMost bytes: Int?) async throws(EtcdError) -> RangeResponse {
+  package func range(_ request: RangeRequest, atMost bytes: Int?) async throws(EtcdError) -> RangeResponse {
     try await ResponseLimit.$bytes.withValue(bytes) {
       await outcome { () async throws(EtcdError) in try await range(request) }
     }.get()

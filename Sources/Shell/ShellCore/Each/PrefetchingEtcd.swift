@@ -1,7 +1,6 @@
 import Essentials
 import EtcdAPI
 import Keyspace
-import Platform
 import SwiftProtobuf
 import Synchronization
 
@@ -19,23 +18,26 @@ package final class PrefetchingEtcd: EtcdWrapper {
   /// What the reads of a pattern have found.
   private struct Findings {
     var responses: KeyMap<RangeResponse> = [:]
-    var largestSize = 1
+    var largestSize = 4 << 10
     /// After a refusal or a timeout, more guesses would probably fail too.
     var hasFailed = false
 
-    var guessCount: Int { hasFailed ? 0 : min(bytesMax / largestSize, SizeLimit.store.bytes / memoryPerGuess) }
+    var guessCount: Int { hasFailed ? 0 : expectedBytes / largestSize }
+    /// The client drops a larger response, in case the next values are much larger than the last.
+    var bytesPerGuess: Int { 4 * largestSize }
   }
 
-  /// For the responses of one pattern.
-  private static let bytesMax = 2 << 20
-  /// Enough for a value of etcd's largest size, in case the next values are much larger than the last.
-  private static let memoryPerGuess = 4 << 20
+  /// For the guesses that are made at once. On a narrow link, more would not arrive before the timeout.
+  private static let expectedBytes = 512 << 10
   private static let patternsMax = 32
 
   package let base: any Etcd
   private let findings = Mutex<[ReadPattern: Findings]>([:])
 
-  package init(_ base: any Etcd) { self.base = base }
+  private init(_ base: any Etcd) { self.base = base }
+
+  /// An embedded node is returned as it is, because it has no round trips to save.
+  package static func wrapping(_ etcd: any Etcd) -> any Etcd { etcd.remoteReader == nil ? etcd : PrefetchingEtcd(etcd) }
 
   package func call<Request: Message, Response: Message>(
     _ rpc: RPC<Request, Response>, _ request: Request, at endpoint: String?
@@ -49,11 +51,13 @@ package final class PrefetchingEtcd: EtcdWrapper {
   private func response(to read: RangeRequest, of pattern: ReadPattern, in loop: RunningLoop) async throws(EtcdError)
     -> RangeResponse
   {
-    let (known, guessCount) = findings.withLock { ($0[pattern]?.responses[read.key], $0[pattern]?.guessCount ?? 0) }
-    if let known { return known }
-    let reads = [read] + loop.nextItems.prefix(guessCount).map { pattern.read(for: $0.bytes) }
-    let results = await askAll(reads) { [base] read in
-      await outcome { () async throws(EtcdError) in try await base.range(read) }
+    let earlier = findings.withLock { $0[pattern] }
+    if let known = earlier?.responses[read.key] { return known }
+    let reads = [read] + loop.nextItems.prefix(earlier?.guessCount ?? 0).map { pattern.read(for: $0.bytes) }
+    let results = await askAll(Array(reads.indices)) { [base] index in
+      await outcome { () async throws(EtcdError) in
+        try await base.range(reads[index], atMost: index == 0 ? ResponseLimit.bytes : earlier?.bytesPerGuess)
+      }
     }
     keep(results, of: reads, for: pattern)
     // On a slow link, the guesses may be why the read has failed.
@@ -66,17 +70,18 @@ package final class PrefetchingEtcd: EtcdWrapper {
       // A key that contains its item only by chance makes a pattern that never recurs.
       if all.count >= Self.patternsMax { all = all.filter { $0.value.responses.count > 1 } }
       if all.count >= Self.patternsMax { all = [:] }
-      var found = Findings(hasFailed: all[pattern]?.hasFailed == true)
-      var total = 0
+      var found = all[pattern] ?? Findings()
+      found.responses = [:]
+      let limit = found.bytesPerGuess
       for (read, result) in zip(reads, results) {
-        guard case .success(let response) = result else {
-          found.hasFailed = true
-          continue
+        switch result {
+        case .success(let response):
+          let size = response.kvs.reduce(0) { $0 + $1.key.count + $1.value.count }
+          found.largestSize = max(found.largestSize, size)
+          found.responses[read.key] = response
+        case .failure(let error) where error.isTooLarge: found.largestSize = max(found.largestSize, limit)
+        case .failure: found.hasFailed = true
         }
-        let size = response.kvs.reduce(0) { $0 + $1.key.count + $1.value.count }
-        found.largestSize = max(found.largestSize, size)
-        total += size
-        if total <= Self.bytesMax { found.responses[read.key] = response }
       }
       all[pattern] = found
     }

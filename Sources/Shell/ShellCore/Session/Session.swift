@@ -345,7 +345,7 @@ package final class Session: Sendable {
     state.withLock { state in
       guard state.settings.writes.isHeldBack else { return }
       state.node.etcd = OverlayEtcd(
-        PrefetchingEtcd(state.node.etcd), user: state.node.user, isAtomic: state.settings.writes.isAtomic)
+        PrefetchingEtcd.wrapping(state.node.etcd), user: state.node.user, isAtomic: state.settings.writes.isAtomic)
     }
   }
 

@@ -20,7 +20,8 @@ package struct LoopConfirmation: Sendable {
 
   /// Runs the loop on an overlay, and then writes its changes together. Its output waits until it is true.
   package func runWithPreview(_ loop: (_ output: Console) async throws -> Void) async throws {
-    let overlay = OverlayEtcd(PrefetchingEtcd(invocation.etcd), user: invocation.session.node.user, isAtomic: false)
+    let overlay = OverlayEtcd(
+      PrefetchingEtcd.wrapping(invocation.etcd), user: invocation.session.node.user, isAtomic: false)
     let held = HeldOutput(for: invocation)
     // List on the overlay too, so that a key that changes after it was selected is not written.
     try await StagedWrites.$overlay.withValue(overlay) { try await loop(held.console) }

@@ -114,10 +114,19 @@ struct LoopRoundTripTests {
   @Test("Large values are read ahead only a few at a time")
   func largeValues() async throws {
     let log = ReadLog()
-    let etcd = FarEtcd(try await node(value: String(repeating: "x", count: 500_000))) { request, _ in log.add(request) }
+    let etcd = FarEtcd(try await node(value: String(repeating: "x", count: 100_000))) { request, _ in log.add(request) }
     let outcome = await run(
       "for i in {10..49}; do x=$(get /a/$i); if [ $i = 11 ]; then break; fi; done", on: etcd, .dryRun())
     #expect(outcome.status == 0 && log.all.contains("/a/12") && !log.all.contains("/a/20"))
+  }
+
+  @Test("A guess that is much larger than the earlier values is dropped, and read when the loop needs it")
+  func largerGuess() async throws {
+    let node = try await node()
+    _ = try await node.put(PutRequest("/a/20", String(repeating: "x", count: 100_000)))
+    let etcd = FarEtcd(node)
+    let outcome = await run("keys /a/ | each k get $k", on: etcd, .dryRun())
+    #expect(outcome.status == 0 && outcome.output.count { $0 == "x" } == 100_000 && etcd.counts.refusals == 1)
   }
 
   // MARK: --batch
