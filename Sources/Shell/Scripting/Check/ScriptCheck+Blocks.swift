@@ -54,7 +54,7 @@ extension ScriptCheck {
       guard case .command(let step) = part else { continue }
       // Once a line's effect is unknown, the automatic check can't tell which variables and aliases exist.
       if isAutomatic, forecast.isLost { continue }
-      let (line, kind) = runbook.read(step.statement)
+      let (line, kind) = runbook.read(step)
       do {
         if line.mistake == nil {
           try step.checkInput(of: line)

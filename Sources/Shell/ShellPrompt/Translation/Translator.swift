@@ -14,7 +14,7 @@ struct Translator: Sendable {
   var settings = Settings()
   var variables = Variables()
   var exported: [String: Word] = [:]  // The variables from earlier `export` lines.
-  /// The command of a block that is being translated. It remembers its tree from one round of a loop to the next.
+  /// The command of a block that is being translated. It has its tree, which spares each round of a loop the parsing.
   var step: Block.Step?
 
   /// The most prefixes such as `sudo` to skip before a command's name. The limit keeps each keystroke fast.

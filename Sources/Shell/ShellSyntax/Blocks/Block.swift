@@ -1,5 +1,4 @@
 import ShellLanguage
-import Synchronization
 
 /// The syntax tree of a list, a condition or a loop. Its leaves are statements with a single command.
 ///
@@ -37,28 +36,21 @@ package indirect enum Block: Sendable {
     package var use: Use
     /// True before `|| true`.
     package var isAnswerIgnored = false
-    private let last = LastParse()
+    private let call: Call
+    /// Those with which `call` was parsed.
+    private let aliases: [String: [Word]]
 
-    init(statement: Statement, use: Use) {
+    init(_ statement: Statement, use: Use, _ parser: Parser) {
       self.statement = statement
       self.use = use
+      call = parser.parse(statement)
+      aliases = parser.aliases
     }
 
     package var wantsAnswer: Bool { use == .answer || use == .optionalAnswer }
 
     /// The command's tree. A loop parses it again only if an alias has changed.
-    package func call(parsedBy parser: Parser) -> Call {
-      last.result.withLock { last in
-        if let last, last.aliases == parser.aliases { return last.call }
-        let call = parser.parse(statement)
-        last = (call, parser.aliases)
-        return call
-      }
-    }
-  }
-
-  private final class LastParse: Sendable {
-    let result = Mutex<(call: Call, aliases: [String: [Word]])?>(nil)
+    package func call(parsedBy parser: Parser) -> Call { parser.aliases == aliases ? call : parser.parse(statement) }
   }
 
   /// A word in the list of a `for`.

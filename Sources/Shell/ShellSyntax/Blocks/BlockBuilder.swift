@@ -50,7 +50,7 @@ struct BlockBuilder {
   /// Throws if the system shell's text has a list, which would be one operand here, but several in Bash.
   private func checkGrouping(of block: Block, after signs: Set<String>) throws(ShellError) {
     guard case .command(let step) = block else { return }
-    let inner = parser.parse(step.statement).commands.flatMap { $0.systemLine?.outline.outerSeparators ?? [] }
+    let inner = step.call(parsedBy: parser).commands.flatMap { $0.systemLine?.outline.outerSeparators ?? [] }
     guard let sign = inner.sorted().first, signs.union(inner).count > 1 else { return }
     throw .badArguments(
       "the \(sign) would apply only to the text after !, | or >, and not to the whole list",
@@ -84,7 +84,7 @@ struct BlockBuilder {
     case .command(let statement):
       pieces.removeFirst()
       if statement.setsDefaultOptions, !isCondition { return .sequence([]) }
-      return .command(.init(statement: statement, use: isCondition ? .answer : .statement))
+      return .command(.init(statement, use: isCondition ? .answer : .statement, parser))
     case .keyword(let keyword, let word) where !keyword.endsCommands:
       guard !isCondition else {
         throw .badArguments("a condition cannot have `\(keyword.rawValue)`", remedy: "use a further `if`", at: word)
@@ -139,7 +139,8 @@ struct BlockBuilder {
 
   private func listWord(_ word: Word) throws(ShellError) -> Block.ListWord {
     // The limit of 12 digits keeps the count of all items within an `Int`.
-    if word.isBare, let range = word.text.wholeMatch(of: /\{(0|-?[1-9][0-9]{0,11})\.\.(0|-?[1-9][0-9]{0,11})\}/),
+    if word.isBare, word.bytes.first == UInt8(ascii: "{"),
+      let range = word.text.wholeMatch(of: /\{(0|-?[1-9][0-9]{0,11})\.\.(0|-?[1-9][0-9]{0,11})\}/),
       let first = Int(range.1), let last = Int(range.2)
     {
       return .numbers(from: first, through: last)
@@ -156,7 +157,7 @@ struct BlockBuilder {
     }
     var statement = Statement(words: [Word("true", line: word.line, column: word.column), word], line: word.line)
     statement.position = .block
-    return .text(.init(statement: statement, use: .listWord))
+    return .text(.init(statement, use: .listWord, parser))
   }
 
   // MARK: Keywords
