@@ -11,14 +11,9 @@ struct Placeholders {
 
   init(in line: Line, _ variables: Variables) {
     self.line = line
-    let commands = line.call.commands + line.call.substitutions.flatMap(\.call.commands)
-    words = commands.flatMap { $0.words + $0.redirections.words }.filter { word in
-      guard word.mayHaveVariables else { return false }
-      guard word.expansions.isEmpty else { return true }
-      var word = word
-      word.enableTemplateVariables()
-      return word.references.contains { variables.values[$0.name] != nil && !variables.parameters.contains($0.name) }
-    }
+    let call = line.call
+    let commands = call.commands + call.substitutions.flatMap(\.call.commands)
+    words = commands.flatMap { ($0.words + $0.redirections.words).filter(variables.hasPlaceholder) }
   }
 
   var isEmpty: Bool { words.isEmpty }
@@ -39,6 +34,15 @@ struct Placeholders {
 }
 
 extension Variables {
+  /// True if the word uses a value that only the real run knows.
+  func hasPlaceholder(in word: Word) -> Bool {
+    guard word.mayHaveVariables else { return false }
+    guard word.expansions.isEmpty else { return true }
+    var word = word
+    word.enableTemplateVariables()
+    return word.references.contains { values[$0.name] != nil && !parameters.contains($0.name) }
+  }
+
   /// Gives the variables made-up values.
   package mutating func imitate(_ names: [String]) {
     var result = InsertedValue.placeholder
@@ -66,10 +70,11 @@ extension Line {
   /// The variable of each assignment, and that of a refused line such as `export NAME=VALUE`.
   package var namesMeantToBeSet: [String] {
     var names = [assignedName].compactMap(\.self)
-    for command in call.commands where command.command?.syntax == .assignment && command.arguments.count > 1 {
+    let commands = call.commands
+    for command in commands where command.command?.syntax == .assignment && command.arguments.count > 1 {
       names.append(command.words[command.nameCount].text)
     }
-    for command in call.commands where command.command?.syntax == .variable {
+    for command in commands where command.command?.syntax == .variable {
       names += command.words.prefix(1).compactMap(\.assignment?.name)
     }
     guard (try? validCommand()) == nil, let first = statement.words.first else { return names }

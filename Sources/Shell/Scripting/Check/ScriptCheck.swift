@@ -97,7 +97,8 @@ package final class ScriptCheck {
         }
         hasEarlierLines = true
         if isAutomatic, !runbook.mayPrecedePassword {
-          reader.takeBufferedLines(SimplePut(variables: session.variables).matches)
+          let followsEtcdctl = current?.kind.isForEtcdctl == true
+          reader.takeBufferedLines(SimplePut(variables: session.variables, mayHaveEtcdctl: followsEtcdctl).matches)
         }
       } catch {
         if isAutomatic, forecast.mayBeInInputLines { continue }  // The real run might get past this line.
@@ -118,7 +119,9 @@ package final class ScriptCheck {
     // Define the variables even if the line is invalid, so that later uses don't cause further errors.
     defer { session.imitate(line) }
     if kind.pasted != nil { forecast.mayBeInInputLines = false }
-    if !placeholders.isEmpty { forecast.isConnectionKnown = false }
+    if !placeholders.isEmpty || kind.removedWords.contains(where: session.variables.hasPlaceholder) {
+      forecast.isConnectionKnown = false
+    }
     // Only the automatic check has a connection with which to compare the flags of a pasted line.
     runbook.connected = forecast.isConnectionKnown ? real : nil
     if isAutomatic, line.mistake == nil, case .failure(let error) = line.command, placeholders.mayCause(error) {

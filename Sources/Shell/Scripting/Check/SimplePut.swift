@@ -10,10 +10,17 @@ struct SimplePut {
   private typealias Text = Slice<UnsafeRawBufferPointer>
 
   let variables: Variables
+  /// True after an `etcdctl` line, whose check has recorded all that another one would.
+  let mayHaveEtcdctl: Bool
 
   func matches(_ line: UnsafeRawBufferPointer) -> Bool {
-    guard line.starts(with: "put ".utf8), let space = line[4...].firstIndex(of: UInt8(ascii: " ")) else { return false }
-    return isWord(line[4..<space]) && isWord(line[(space + 1)...])
+    // In a line for Bash, a variable has further rules.
+    let isPasted = mayHaveEtcdctl && line.starts(with: "etcdctl ".utf8) && !line.contains(UInt8(ascii: "$"))
+    let command = line.dropFirst(isPasted ? "etcdctl ".utf8.count : 0)
+    guard command.starts(with: "put ".utf8) else { return false }
+    let arguments = command.dropFirst("put ".utf8.count)
+    guard let space = arguments.firstIndex(of: UInt8(ascii: " ")) else { return false }
+    return isWord(arguments[..<space]) && isWord(arguments[(space + 1)...])
   }
 
   private func isWord(_ word: Text) -> Bool {

@@ -61,6 +61,11 @@ package indirect enum LineKind: Sendable {
     if case .prefixed(_, let statement) = self { statement } else { pasted?.statement }
   }
 
+  /// The words that ``unwrapped`` leaves out, such as `--endpoints=$ep`.
+  package var removedWords: [Word] {
+    if case .prefixed(let words, _) = self { words } else { pasted?.removedWords ?? [] }
+  }
+
   package var isForEtcdctl: Bool { pasted?.isForEtcdctl == true }
 
   /// True if a `$(…)` in the statement runs etcdctl or etch.

@@ -40,6 +40,17 @@ struct ScriptPreflightTests {
     }
   }
 
+  @Test(
+    "An endpoint from a variable is compared only in the real run",
+    arguments: [
+      "etcdctl --endpoints=$ep get /ran", "ETCDCTL_ENDPOINTS=$ep etcdctl get /ran", "ETCDCTL_ENDPOINTS=$ep get /ran",
+    ])
+  func endpointFromVariable(line: String) async throws {
+    let command = "etch --nodes 1 -- etch -f job"
+    let output = try await run("ep=$ETCDCTL_ENDPOINTS\nput /a/$ep 1\n\(line)", as: command)
+    #expect(output.status == 0 && output.text.hasSuffix("/ran\n1\n"), "\(output)")
+  }
+
   @Test(arguments: [
     "let n = echo 9\nget /ran --min-mod-rev 2 --max-mod-rev $n", "exit 0\ndel /a /b", "watch /a --rev now &",
     "assert --fails put /ran 2 --if-absent", "put /ran 2\ndiff /ran 2 3\nlog /ran 2",
