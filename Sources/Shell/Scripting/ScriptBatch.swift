@@ -39,7 +39,11 @@ package struct ScriptBatch: Sendable {
     // A batch would bypass the guard for the keys that a loop has excluded.
     if RunningLoop.current?.hasExclusions == true { return nil }
     // A key with an empty variable, a null or a wildcard needs checks that only an unbatched run makes.
-    if parsed.words[0].hasEmptyVariableAsSegment || parsed.words.contains(where: { $0.flaw != nil }) { return nil }
+    for (index, word) in parsed.words.enumerated() {
+      if word.flaw != nil || (word.hasEmptyVariableAsSegment && parsed.command.parameter(at: index).isKey) {
+        return nil
+      }
+    }
     if settings.expandsPatterns, parsed.words[0].hasActiveWildcard { return nil }
     let invocation = Invocation(
       parsed, session: session, viewpoint: viewpoint, console: output ?? session.console,

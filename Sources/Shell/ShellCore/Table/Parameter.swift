@@ -161,7 +161,7 @@ package struct Parameter: Sendable {
   }
 
   /// True if the word names a key, perhaps at a revision.
-  var isKey: Bool { kind == .key || kind == .pastKey }
+  package var isKey: Bool { kind == .key || kind == .pastKey }
 
   var mayContainSpaces: Bool {
     switch kind {
