@@ -42,9 +42,7 @@ struct BashAgreement {
     statement.words = statement.words.joiningNullDevices()
     let hasStreams = !line.call.innermost.first.streams.isEmpty
     if hasStreams {
-      statement.words.removeAll { word in
-        word.isBare && word.bytes.contains(UInt8(ascii: ">")) && word.text.wholeMatch(of: Self.streamRedirection) != nil
-      }
+      statement.words.removeAll { $0.isBare && $0.text.wholeMatch(of: Self.streamRedirection) != nil }
     }
     let words = usesEtchSyntax ? statement.words : statement.commandWords
     for word in words where !word.isPlainLiteral {

@@ -75,27 +75,26 @@ enum SecretName {
     }
   }
 
+  /// Scripts repeat the names of their variables, and documents those of their fields, so the last results are kept.
+  private static let recent = Mutex<[[UInt8]: SecretName]>([:])
+
   init(_ name: some Collection<UInt8>) {
     let name = Array(name)
+    if let known = Self.recent.withLock({ $0[name] }) {
+      self = known
+      return
+    }
     // Most names have no cue. Only their last word counts then, which saves splitting the rest.
     let end = name.lastIndex(where: \.isLetter).map { $0 + 1 } ?? 0
     let start = name[..<end].lastIndex { !$0.isLetter }.map { $0 + 1 } ?? 0
     let isOrdinary =
       !Self.maySuggestSecret(name[...]) && !Self.identifiers.contains(Self.words(in: name[start..<end]).last ?? "")
-    self = isOrdinary ? .ordinary : Self.remembered(name)
-  }
-
-  /// Documents repeat the names of their fields, so the last few results are kept.
-  private static let recent = Mutex<[[UInt8]: SecretName]>([:])
-
-  private static func remembered(_ name: [UInt8]) -> SecretName {
-    if let known = recent.withLock({ $0[name] }) { return known }
-    let kind = SecretName(examining: name)
-    recent.withLock { recent in
+    let kind = isOrdinary ? .ordinary : SecretName(examining: name)
+    Self.recent.withLock { recent in
       if recent.count >= 1000 { recent.removeAll(keepingCapacity: true) }
       if name.count <= 200 { recent[name] = kind }
     }
-    return kind
+    self = kind
   }
 
   init(examining name: [UInt8]) {

@@ -138,7 +138,7 @@ extension Word {
     bytes.first == UInt8(ascii: "`") ? beginsWithBacktick : mayBeginWithOperator && attachedOperator != nil
   }
 
-  /// Spares most words a slow regular expression.
+  /// Spares most words the conversion to text.
   private var mayBeginWithOperator: Bool {
     bytes.count > 1 && (bytes[0].isOperatorSign || bytes[1] == UInt8(ascii: ">"))
   }
