@@ -196,7 +196,7 @@ let package = Package(
         dependencies: [
           "Platform", "Essentials", "GoText", "DiskIO", "EtcdAPI", "Keyspace", "EtcdClient", "LineEditing", "Diagnosis",
           "ShellLanguage", "ShellOutput", "ShellTerminal", "StoredValues", "ShellInput", "ShellFlags", "Connections",
-          "Vocabulary", "ShellSyntax", "SystemShell", "Documents",
+          "Vocabulary", "ShellSyntax", "SystemShell", "Documents", protobuf,
         ]),
       .target(
         name: "KeyCommands",
@@ -463,7 +463,7 @@ let package = Package(
         dependencies: [
           "etch", "Platform", "EtcdAPI", "EtcdServer", "EmbeddedCluster", "Keyspace", "ShellLanguage", "ShellOutput",
           "ShellTerminal", "ShellInput", "ShellFlags", "Connections", "ShellCore", "ShellHelp", "ShellPrompt",
-          "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "SystemShell", protobuf,
+          "EtcdShell", "TestSupport", "ShellTestSupport", "ShellSyntax", "SystemShell", "Scripting", protobuf,
         ],
         exclude: [
           "BadInput.txt", "ClusterStories.txt", "CommandTable/Formats.txt", "CommandTable/Modes.txt",
