@@ -65,8 +65,8 @@ TABLES = {
     MANY_KEYS: "The server is etcd. For ten times as many keys, some commands need over twelve times as much CPU, and so does "
                f"etcd, above all when [reading history]({MANUAL}/time-travel.md#limits). `scaling.py` measures this.",
     DOCUMENTS: "There are 50,000 keys in etcd. Each value is about 105 bytes of JSON with seven fields.",
-    CONFIGURATIONS: "There are 5,000 keys of each format in etcd. Each value has about 300 bytes, with an image tag, two URLs and "
-                    "an `auth` section. `/large` has 1,500 of them as one JSON document, and its lines run 20 times.",
+    CONFIGURATIONS: "There are 5,000 keys of each format in etcd. Each value has about 300 bytes, with an image tag, two URLs "
+                    "and an `auth` section. `/large` has 1,500 of them as one JSON document, and its lines run 20 times.",
     LOOPS: "Unless a row says otherwise, the loop is over 100 keys, and etcd is a round trip of 20 ms away.",
     WORST_LAYOUT: "Each command ran once on each of eight layouts of 300,000 keys. The baseline is `etcdctl get --prefix`, with "
                   "`--keys-only` in the first five rows. `layouts.py` prints all commands on all layouts.",

@@ -55,7 +55,8 @@ def rows(section: Section) -> Iterator[list[Row]]:
         command = programs.client("etch", etcd().leader().endpoint)
         records = [{"key": f"/{name}/svc-{number:05}", "value": document(number)}
                    for name, document in FORMATS.items() for number in range(count)]
-        records.append({"key": "/large", "value": json.dumps({f"svc-{number}": service(number) for number in range(LARGE_COUNT)})})
+        services = {f"svc-{number}": service(number) for number in range(LARGE_COUNT)}
+        records.append({"key": "/large", "value": json.dumps(services)})
         run([*command, "import", write("".join(json.dumps(record) + "\n" for record in records))])
         return command
 
@@ -76,11 +77,11 @@ def rows(section: Section) -> Iterator[list[Row]]:
         run([*client(), "-c", f"mv -r /moved /{name}"])
         return {SHELL_CPU: done.cpu_seconds}
 
-    def typed(line: str) -> Figures:
+    def typed(line: str, last_text: str = f"svc-{count - 1}.shop") -> Figures:
         with Prompt(client(), variables={**os.environ, "TERM": "xterm"}) as prompt:
             prompt.type(":set pager off\r", "> ")
             before = cpu_seconds(prompt.process.pid)
-            prompt.type(line + "\r", f"svc-{count - 1}.shop")
+            prompt.type(line + "\r", last_text)
             return {SHELL_CPU: cpu_seconds(prompt.process.pid) - before}
 
     def export(*flags: str) -> Figures:
@@ -88,9 +89,23 @@ def rows(section: Section) -> Iterator[list[Row]]:
         done.require_count(b"oidc", count)
         return {SHELL_CPU: done.cpu_seconds}
 
+    def change_one_route(shows_with_diff: bool) -> Figures:
+        routes = [{"name": f"r{number}", "auth": {"mode": "oidc"}, "port": 8000} for number in range(8000)]
+        run([*client(), "put", "/routes"], stdin=write(json.dumps({"routes": routes})))
+        routes[77]["port"] = 65001
+        put = f"put /routes < {write(json.dumps({'routes': routes}))}"
+        if not shows_with_diff:
+            return typed(put, "65001")
+        run([*client(), "-c", put])
+        return typed(f"diff /routes@{etcd().leader().revision() - 1} /routes", "65001")
+
+    yield [Row(CONFIGURATIONS, "A typed `put` that changes one of 8,000 small objects in a list vs. its `diff`", [SHELL_CPU],
+               partial(change_one_route, False), partial(change_one_route, True))]
+
     for name in FORMATS:
         yield [Row(CONFIGURATIONS, f"A dry run of `mv -r` vs. the move, {name}", [SHELL_CPU],
                    partial(preview_move, name), partial(move, name))]
         yield [Row(CONFIGURATIONS, f"A typed `get --prefix` vs. `export` to the terminal, {name}", [SHELL_CPU],
                    partial(typed, f"get --prefix /{name}/"), partial(typed, f"export /{name}/"))]
-    yield [Row(CONFIGURATIONS, "`export --format json --depth 2` vs. a flat map", [SHELL_CPU], partial(export, "--depth", "2"), export)]
+    yield [Row(CONFIGURATIONS, "`export --format json --depth 2` vs. a flat map", [SHELL_CPU],
+               partial(export, "--depth", "2"), export)]

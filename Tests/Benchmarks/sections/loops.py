@@ -54,8 +54,9 @@ def far(section: Section) -> Iterator[list[Row]]:
         return {SECONDS: done.seconds}
 
     for loop, bulk in (DELETION, COPY):
-        name = f"`{loop.partition('| ')[2]}` vs. `{bulk[:-3].split(' /')[0]}`"
-        yield [Row(LOOPS, f"{name}, typed, until it asks", [SECONDS], partial(until_question, loop), partial(until_question, bulk))]
+        name = f"`{loop.partition('| ')[2]}` vs. `{bulk.partition(' /')[0]}`"
+        yield [Row(LOOPS, f"{name}, typed, until it asks", [SECONDS],
+                   partial(until_question, loop), partial(until_question, bulk))]
         yield [Row(LOOPS, f"{name}, with `{flag}`", [SECONDS], partial(held_back, flag, loop), partial(held_back, flag, bulk))
                for flag in ("--dry-run", "--atomic")]
 
@@ -79,7 +80,8 @@ def near(section: Section) -> Iterator[list[Row]]:
         return etcd().leader().endpoint
 
     def raise_quotas(is_bash: bool) -> Figures:
-        bash: Command = ["env", f"PATH={programs.etcdctl.parent}:{os.environ['PATH']}", f"ETCDCTL_ENDPOINTS={endpoint()}", "bash"]
+        path = f"{programs.etcdctl.parent}:{os.environ['PATH']}"
+        bash: Command = ["env", f"PATH={path}", f"ETCDCTL_ENDPOINTS={endpoint()}", "bash"]
         command = bash if is_bash else programs.client("etch", endpoint())
         done = run([*command, write(section, RAISE_QUOTAS_IN_BASH if is_bash else RAISE_QUOTAS)])
         done.require_count(b"OK\n", count)
@@ -97,7 +99,8 @@ def near(section: Section) -> Iterator[list[Row]]:
     ours = partial(count_up, programs.etch, rounds)
     yield [Row(LOOPS, f"`while` with `[ … ]` and `$((…))`, {rounds:,} rounds vs. Bash", [SHELL_CPU],
                ours, partial(count_up, "bash", rounds)),
-           Row(LOOPS, f"That loop vs. {rounds // 10:,} rounds", [SHELL_CPU], ours, partial(count_up, programs.etch, rounds // 10))]
+           Row(LOOPS, f"That loop vs. {rounds // 10:,} rounds", [SHELL_CPU],
+               ours, partial(count_up, programs.etch, rounds // 10))]
 
     script = once(lambda: PUT_WITH_VARIABLES.write(programs.folder() / "puts.etch", rounds))
 
