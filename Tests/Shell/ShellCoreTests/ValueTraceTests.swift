@@ -138,6 +138,8 @@ struct ValueTraceTests {
     let stage = try Stage(on: EtcdNode.boot(), mode: .prompt, isTerminal: true)
     await stage.run("put /password \(Self.password)")
     #expect(await stage.run("put /password ''").output == "OK, changed /password *** → (empty)\n")
+    await stage.run(#"put /db '{"host":"h","password":"plumtree7"}'"#)
+    #expect(await stage.run(#"put /db '{"host":"h"}'"#).output == "OK, changed /db - password ***\n")
     await stage.session.end()
   }
 }

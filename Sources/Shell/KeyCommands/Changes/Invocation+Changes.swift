@@ -50,7 +50,7 @@ extension Invocation {
     }
     func isHidden(_ field: FieldChange) -> Bool { (field.new ?? field.old)?.string == Secrets.mask }
     let shown = fields.filter { !isHidden($0) }
-    let hidden = fields.filter(isHidden).map(\.name)
+    let hidden = fields.filter(isHidden).map { $0.new == nil ? "- " + $0.name : $0.name }
     let tail = (hidden.isEmpty ? "" : " \(hidden.joined(separator: ", ").escapingControls)") + " \(Secrets.mask)"
     if shown.isEmpty { return [head + tail] }
     return ValueChange(shown, style: terminalStyle).lines(after: head) + (hidden.isEmpty ? [] : [" " + tail])
