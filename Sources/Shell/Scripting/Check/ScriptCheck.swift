@@ -97,7 +97,7 @@ package final class ScriptCheck {
         }
         hasEarlierLines = true
         if isAutomatic, !runbook.mayPrecedePassword {
-          let followsEtcdctl = current?.kind.isForEtcdctl == true
+          let followsEtcdctl = current?.kind.isForEtcdctl == true && !forecast.mayBeInInputLines
           reader.takeBufferedLines(SimplePut(variables: session.variables, mayHaveEtcdctl: followsEtcdctl).matches)
         }
       } catch {

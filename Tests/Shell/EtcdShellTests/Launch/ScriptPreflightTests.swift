@@ -25,7 +25,7 @@ struct ScriptPreflightTests {
       "let v = get /ran/a\nif [ \"$v\" = 1 ]; then", "source missing", "ls /ran | each k source bad", "time source bad",
       "let v = get -r /a /b", "let v = echo 1\nlet c = echo del\ntime $c /ran",
       "role grant-permission r read /a /b --prefix", "export /ran out --format folder --prune --exclude x",
-      "let k = echo /ran/a\nget $k > old.txt\nsource bad",
+      "let k = echo /ran/a\nget $k > old.txt\nsource bad", "etcdctl put /b 1\netcdctl put /c 1\nputt /b 1",
     ])
   func caught(lines: String) async throws {
     let script = "put /ran/a 1\n\(lines)"
