@@ -42,7 +42,8 @@ final class FarEtcd: EtcdWrapper, RemoteReader {
     defer { state.withLock { $0.underWay -= 1 } }
     try await prepare(request)
     let response = try await base.call(rpc, request, at: endpoint)
-    if let limit = ResponseLimit.bytes, try! response.serializedData().count > limit {
+    let isRange = (request as? RangeRequest)?.rangeEnd.isEmpty == false  // As in the real client.
+    if isRange, let limit = ResponseLimit.bytes, try! response.serializedData().count > limit {
       state.withLock { $0.refusals += 1 }
       throw EtcdError(.resourceExhausted, "grpc: received message larger than max")
     }

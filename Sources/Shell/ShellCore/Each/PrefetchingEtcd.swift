@@ -18,7 +18,8 @@ package final class PrefetchingEtcd: EtcdWrapper {
   /// What the reads of a pattern have found.
   private struct Findings {
     var responses: KeyMap<RangeResponse> = [:]
-    var largestSize = 4 << 10
+    /// Of the recent responses, as a forecast for the next.
+    var largestSize = smallSize
     /// After a refusal or a timeout, more guesses would probably fail too.
     var hasFailed = false
 
@@ -29,6 +30,7 @@ package final class PrefetchingEtcd: EtcdWrapper {
 
   /// For the guesses that are made at once. On a narrow link, more would not arrive before the timeout.
   private static let expectedBytes = 512 << 10
+  private static let smallSize = 4 << 10
   private static let patternsMax = 32
 
   package let base: any Etcd
@@ -56,7 +58,11 @@ package final class PrefetchingEtcd: EtcdWrapper {
     let reads = [read] + loop.nextItems.prefix(earlier?.guessCount ?? 0).map { pattern.read(for: $0.bytes) }
     let results = await askAll(Array(reads.indices)) { [base] index in
       await outcome { () async throws(EtcdError) in
-        try await base.range(reads[index], atMost: index == 0 ? ResponseLimit.bytes : earlier?.bytesPerGuess)
+        if index == 0 { return try await base.range(read) }
+        var guess = reads[index]
+        // The client limits only the response for a range, so ask for the range that has just this key.
+        if guess.rangeEnd.isEmpty { guess.rangeEnd = guess.key + [0] }
+        return try await base.range(guess, atMost: earlier?.bytesPerGuess)
       }
     }
     keep(results, of: reads, for: pattern)
@@ -73,6 +79,8 @@ package final class PrefetchingEtcd: EtcdWrapper {
       var found = all[pattern] ?? Findings()
       found.responses = [:]
       let limit = found.bytesPerGuess
+      // One large value must not end the guessing for good.
+      found.largestSize = max(Self.smallSize, found.largestSize / 4)
       for (read, result) in zip(reads, results) {
         switch result {
         case .success(let response):

@@ -129,6 +129,16 @@ struct LoopRoundTripTests {
     #expect(outcome.status == 0 && outcome.output.count { $0 == "x" } == 100_000 && etcd.counts.refusals == 1)
   }
 
+  @Test("The loop reads ahead again after one large value")
+  func oneLargeValue() async throws {
+    let (node, log) = (try await node(), ReadLog())
+    _ = try await node.put(PutRequest("/a/10", String(repeating: "x", count: 600_000)))
+    let outcome = await run(
+      "for i in {10..49}; do x=$(get /a/$i); if [ $i = 25 ]; then break; fi; done",
+      on: FarEtcd(node) { request, _ in log.add(request) }, .dryRun())
+    #expect(outcome.status == 0 && log.all.contains("/a/49"))
+  }
+
   // MARK: --batch
 
   @Test(
