@@ -134,7 +134,7 @@ struct LoopRoundTripTests {
     let (node, log) = (try await node(), ReadLog())
     _ = try await node.put(PutRequest("/a/10", String(repeating: "x", count: 600_000)))
     let outcome = await run(
-      "for i in {10..49}; do x=$(get /a/$i); if [ $i = 25 ]; then break; fi; done",
+      "for i in {10..49}; do x=$(get /a/$i); if [ $i = 35 ]; then break; fi; done",
       on: FarEtcd(node) { request, _ in log.add(request) }, .dryRun())
     #expect(outcome.status == 0 && log.all.contains("/a/49"))
   }
