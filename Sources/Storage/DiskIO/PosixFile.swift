@@ -16,6 +16,9 @@ final class PosixFile: DiskFile {
 
   private var openDescriptor: Int32 { descriptor.load(ordering: .relaxed) }
 
+  /// Whether an error means that the file system lacks an operation. Only on Darwin do the first two differ.
+  private static func isUnsupported(_ number: Int32) -> Bool { [ENOTSUP, EOPNOTSUPP, ENOTTY, EINVAL].contains(number) }
+
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws(DiskError) {
     var done = 0
     while done < bytes.count {
@@ -77,11 +80,10 @@ final class PosixFile: DiskFile {
     #endif
     let found = lseek(openDescriptor, off_t(offset), seekData)
     if found >= 0 { return Int(found) }
-    switch errno {
-    case ENXIO: return nil
-    case EINVAL, EOPNOTSUPP: return try offset < size() ? offset : nil  // Without SEEK_DATA, assume no holes.
-    default: throw DiskError(.read, path, errno: errno)
-    }
+    let number = errno
+    if number == ENXIO { return nil }
+    guard Self.isUnsupported(number) else { throw DiskError(.read, path, errno: number) }
+    return try offset < size() ? offset : nil  // Without SEEK_DATA, assume no holes.
   }
 
   func sync() throws(DiskError) {
@@ -91,7 +93,7 @@ final class PosixFile: DiskFile {
       // Use F_FULLFSYNC, because Darwin's fsync leaves the data in the drive's cache.
       var result = retrying { fcntl(openDescriptor, F_FULLFSYNC) }
       // Fall back to fsync only if F_FULLFSYNC is unsupported, as on SMB shares, so that no I/O error is hidden.
-      if result != 0, [ENOTSUP, ENOTTY, EINVAL].contains(errno) { result = retrying { fsync(openDescriptor) } }
+      if result != 0, Self.isUnsupported(errno) { result = retrying { fsync(openDescriptor) } }
     #endif
     guard result == 0 else { throw DiskError(.sync, path, errno: errno) }
   }
