@@ -69,11 +69,19 @@ jobs:
       - run: .build/release/etch --nodes 3 -c 'put one uno' -c 'assert value(one) = uno'
 
   macos:
-    runs-on: macos-26
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - runner: macos-26
+          # Xcode 26.4, the first with Swift 6.3, needs macOS 26. So this job has Swift 6.2, the oldest that etch supports.
+          - runner: macos-15
+            test-options: --no-parallel
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
-      - name: Select the newest Xcode 26, because Swift 6.3 needs 26.4
+      - name: Select the newest Xcode 26, because the default may have an older Swift
         run: sudo xcode-select --switch "$(printf '%s\n' /Applications/Xcode_26*.app | sort -V | tail -n 1)"
       - run: swift run etch --nodes 1 -c 'put one uno' -c 'assert value(one) = uno'
-      - run: swift test
+      - run: swift test ${{ matrix.test-options }}
