@@ -76,7 +76,10 @@ package struct FlagReader {
     let body = word.bytes.dropFirst(2)
     let equals = body.firstIndex(of: UInt8(ascii: "="))
     let name = String(decoding: body[..<(equals ?? body.endIndex)], as: UTF8.self)
-    guard let flag = (flags + unlistedFlags).first(where: { $0.name == name }) else { throw unknown(word, name) }
+    let isNamed: (Flag) -> Bool = { $0.name == name }
+    guard let flag = flags.first(where: isNamed) ?? unlistedFlags.first(where: isNamed) else {
+      throw unknown(word, name)
+    }
     try visit(flag, equals.map { body[($0 + 1)...] })
   }
 

@@ -25,7 +25,7 @@ package enum V2GlobalFlags {
     (GlobalFlags.help, GlobalFlags.help), (Flag.bool("version", short: "v", "print the version"), GlobalFlags.version),
   ]
 
-  package static var flags: [Flag] { all.map(\.v2.flag) }
+  package static let flags = all.map(\.v2.flag)
 
   /// Reads the v2 flags before the command, and returns their values under the v3 names.
   package static func read(_ words: ArraySlice<Word>, _ position: inout Int) throws(ShellError) -> FlagValues {

@@ -25,13 +25,6 @@ package indirect enum Call: Sendable {
     }
   }
 
-  package var isFromAlias: Bool {
-    switch self {
-    case .command(let command), .wrapper(let command, _), .pipe(let command, _):
-      !command.words.isEmpty && command.words[0].isFromAlias
-    }
-  }
-
   /// All commands, from left to right.
   package var commands: [SimpleCommand] {
     switch self {

@@ -324,7 +324,7 @@ package struct Comparison {
   }
 
   private static func compare(
-    _ target: String, _ key: [UInt8], _ sign: String, _ value: [UInt8], in line: String
+    _ target: String, _ key: [UInt8], _ sign: String, _ value: [UInt8], in line: @autoclosure () -> String
   ) throws(ShellError) -> Compare {
     var compare = Compare()
     compare.key = Data(key)
@@ -335,14 +335,14 @@ package struct Comparison {
     case "<": compare.result = .less
     default:
       throw ShellError(
-        "malformed comparison: \(line)",
+        "malformed comparison: \(line())",
         remedy: "use one of the operators =, !=, < and >; number(KEY) and count(DIR/) also take >= and <=")
     }
     func number() throws(ShellError) -> Int64 {
       let text = String(decoding: value, as: UTF8.self)
       guard let number = Int64(text) else {
         throw ShellError(
-          "invalid txn compare request: \(line)", remedy: "the value in a `\(target)` comparison must be a number")
+          "invalid txn compare request: \(line())", remedy: "the value in a `\(target)` comparison must be a number")
       }
       return number
     }
@@ -362,13 +362,13 @@ package struct Comparison {
     case "lease":
       guard let id = Numbers.hexID(String(decoding: value, as: UTF8.self)) else {
         throw ShellError(
-          "invalid txn compare request: \(line)", remedy: "the value in a `lease` comparison must be a lease ID")
+          "invalid txn compare request: \(line())", remedy: "the value in a `lease` comparison must be a lease ID")
       }
       compare.target = .lease
       compare.lease = id
     default:
       throw ShellError(
-        "malformed comparison: \(line) (unknown target \(target))",
+        "malformed comparison: \(line()) (unknown target \(target))",
         remedy: "the comparison target must be `version`, `create`, `mod`, `value` or `lease`"
           + (["number": "; only `assert` and `txn if` have `number`", "count": "; only `assert` has `count`"][target]
             ?? ""))

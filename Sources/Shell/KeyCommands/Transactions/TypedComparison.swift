@@ -11,11 +11,11 @@ struct TypedComparison {
   /// Each byte, and whether it was typed or came from a variable. Only typed bytes can be syntax.
   private typealias Text = ArraySlice<(byte: UInt8, isTyped: Bool)>
 
-  private static let space = (UInt8(ascii: " "), true)
+  private static let space = (byte: UInt8(ascii: " "), isTyped: true)
   private static let quotes = Array("\"'".utf8)
 
   /// The comparison as an error quotes it.
-  let line: String
+  var line: String { words.map(\.shown).joined(separator: " ") }
   private(set) var target = ""
   private(set) var key: [UInt8] = []
   /// True if the key begins with a name that `each` got from a listing.
@@ -30,9 +30,13 @@ struct TypedComparison {
 
   init(_ words: ArraySlice<Word>) throws(ShellError) {
     self.words = words
-    line = words.map(\.shown).joined(separator: " ")
     let texts = words.map { word in
-      Text(word.bytes.enumerated().map { index, byte in (byte, !word.valueParts.contains { $0.contains(index) }) })
+      let valueParts = word.valueParts
+      // Without the labels, each element would be cast at run time.
+      return Text(
+        word.bytes.indices.map { index in
+          (byte: word.bytes[index], isTyped: !valueParts.contains { $0.contains(index) })
+        })
     }
     guard let first = words.first, let open = texts[0].firstIndex(where: { $0 == (UInt8(ascii: "("), true) }) else {
       throw malformed(

@@ -27,7 +27,7 @@ struct Verdict {
   /// - Parameter needsNumbers: true if a branch depends on the result, so that other text must not count as false.
   func checkMeaning(needsNumbers: Bool) throws(ShellError) {
     for (comparison, found) in cases {
-      let text = comparison.text(under: policy)
+      var text: String { comparison.text(under: policy) }  // It examines the value, so only an error asks for it.
       if needsNumbers, comparison.lacksNumber(in: found) {
         throw ShellError("\(text) needs a number", cause: comparison.fact(about: found, under: policy))
       }

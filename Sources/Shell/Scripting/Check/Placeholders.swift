@@ -11,9 +11,7 @@ struct Placeholders {
 
   init(in line: Line, _ variables: Variables) {
     self.line = line
-    let call = line.call
-    let commands = call.commands + call.substitutions.flatMap(\.call.commands)
-    words = commands.flatMap { ($0.words + $0.redirections.words).filter(variables.hasPlaceholder) }
+    words = variables.wordsWithPlaceholders(in: line.call)
   }
 
   var isEmpty: Bool { words.isEmpty }
@@ -34,6 +32,16 @@ struct Placeholders {
 }
 
 extension Variables {
+  fileprivate func wordsWithPlaceholders(in call: Call) -> [Word] {
+    var words: [Word] = []
+    for command in call.commands {
+      words += command.words.filter(hasPlaceholder)
+      if !command.redirections.isEmpty { words += command.redirections.words.filter(hasPlaceholder) }
+      for substitution in command.substitutions { words += wordsWithPlaceholders(in: substitution.call) }
+    }
+    return words
+  }
+
   /// True if the word uses a value that only the real run knows.
   func hasPlaceholder(in word: Word) -> Bool {
     guard word.mayHaveVariables else { return false }
@@ -55,7 +63,9 @@ extension Variables {
 }
 
 extension Session {
-  func imitate(_ names: [String]) { changeVariables { $0.imitate(names) } }
+  func imitate(_ names: [String]) {
+    if !names.isEmpty { changeVariables { $0.imitate(names) } }
+  }
 
   /// Applies an assignment or `cd` that isn't run.
   func imitate(_ line: Line) {
@@ -69,15 +79,16 @@ extension Session {
 extension Line {
   /// The variable of each assignment, and that of a refused line such as `export NAME=VALUE`.
   package var namesMeantToBeSet: [String] {
-    var names = [assignedName].compactMap(\.self)
-    let commands = call.commands
-    for command in commands where command.command?.syntax == .assignment && command.arguments.count > 1 {
-      names.append(command.words[command.nameCount].text)
+    var names = assignedName.map { [$0] } ?? []
+    for command in call.commands {
+      switch command.command?.syntax {
+      case .assignment where command.arguments.count > 1: names.append(command.words[command.nameCount].text)
+      case .variable: names += command.words.prefix(1).compactMap(\.assignment?.name)
+      default: break
+      }
     }
-    for command in commands where command.command?.syntax == .variable {
-      names += command.words.prefix(1).compactMap(\.assignment?.name)
-    }
-    guard (try? validCommand()) == nil, let first = statement.words.first else { return names }
+    if case .success = command, mistake == nil { return names }
+    guard let first = statement.words.first else { return names }
     let second = statement.words.dropFirst().first
     guard first.isKeyword("export") || first.isKeyword("let") else { return names }
     return names + [second?.assignment?.name].compactMap(\.self)

@@ -27,7 +27,11 @@ extension Arguments {
   }
 
   /// The flag's value, or its default when it was not given.
-  package subscript<Value>(flag: TypedFlag<Value>) -> Value { given(flag) ?? flag.fallback }
+  package subscript<Value>(flag: TypedFlag<Value>) -> Value {
+    @_specialize(where Self == Invocation, Value == Bool)
+    @_specialize(where Self == Invocation, Value == Int64)
+    get { given(flag) ?? flag.fallback }
+  }
 
   /// The flag's value; nil when it was not given.
   @_specialize(where Self == Invocation, Value == Bool)

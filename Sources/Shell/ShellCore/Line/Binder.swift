@@ -29,20 +29,24 @@ struct Binder {
 
   /// - Parameter call: receives the values of the variables, also if there is an error.
   mutating func bind(_ call: inout Call) throws(ShellError) -> CommandTable.Parsed {
-    let source = call.isFromAlias ? call : nil
+    let typed = call
+    let isFromAlias: Bool
     var parsed: CommandTable.Parsed
     switch call {
     case .command(var simple):
       defer { call = .command(simple) }
+      isFromAlias = simple.isFromAlias
       parsed = try bind(&simple)
     case .wrapper(var wrapper, var inner):
       defer { call = .wrapper(wrapper, around: inner) }
+      isFromAlias = wrapper.isFromAlias
       parsed = try bind(&wrapper, around: &inner)
     case .pipe(var source, var consumer):
       defer { call = .pipe(source, into: consumer) }
+      isFromAlias = source.isFromAlias
       parsed = consumer.kind == .each ? try bind(&source, toLoop: consumer) : try bind(&source, toPut: &consumer)
     }
-    if let source { parsed.source = (statement, source) }
+    if isFromAlias { parsed.source = (statement, typed) }
     return parsed
   }
 
@@ -290,6 +294,8 @@ struct Binder {
 }
 
 extension SimpleCommand {
+  fileprivate var isFromAlias: Bool { !words.isEmpty && words[0].isFromAlias }
+
   func problem(_ effect: Problem.Effect) -> ShellError? { problems.first { $0.effect == effect }?.error }
 }
 

@@ -68,6 +68,8 @@ package struct PastedCommand: Sendable {
     return nil
   }
 
+  private static let allConnectionFlags = GlobalFlags.connection + V2GlobalFlags.flags
+
   private mutating func removingConnectionFlags(
     from words: ArraySlice<Word>, of program: ProgramName, _ table: CommandTable
   ) -> [Word] {
@@ -81,7 +83,7 @@ package struct PastedCommand: Sendable {
         continue
       }
       var flagsToKeep = table.commonFlags + [GlobalFlags.version.flag]
-      var flagsToRemove = GlobalFlags.connection + V2GlobalFlags.flags
+      var flagsToRemove = Self.allConnectionFlags
       if case .argument(let command, _) = table.parser.role(of: [], after: kept[...]) {
         flagsToKeep += command.definition.flags
       } else if program == .etch {  // Before the command's name, etch also takes its launch flags.

@@ -22,8 +22,9 @@ package struct SkippedSteps: Sendable {
   package mutating func add(_ parsed: CommandTable.Parsed, _ variables: Variables) {
     if parsed.command.runsSystemLine { add(SystemLine(parsed.words[0].text), variables) } else { count += 1 }
     if let line = parsed.redirection?.output?.line { recordEffects(of: line, variables) }
-    if parsed.effects.contains(.writesFiles) { paths.formUnion(parsed.files.map { resolvedPath($0.text) }) }
-    hasPrograms = hasPrograms || parsed.effects.contains(.runsPrograms)
+    let effects = parsed.effects
+    if effects.contains(.writesFiles) { paths.formUnion(parsed.files.map { resolvedPath($0.text) }) }
+    hasPrograms = hasPrograms || effects.contains(.runsPrograms)
   }
 
   mutating func addWait() { count += 1 }
@@ -77,7 +78,7 @@ extension CommandTable.Parsed {
   }
 
   package var filesToRead: [Word] {
-    let onlyReads = effects.contains(.readsFiles) && !effects.contains(.writesFiles)
+    let onlyReads = effects.intersection([.readsFiles, .writesFiles]) == .readsFiles
     var inputs = onlyReads ? files : []
     if let redirected = redirection?.input { inputs.append(redirected) }
     return inputs

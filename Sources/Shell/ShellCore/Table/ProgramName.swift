@@ -19,7 +19,8 @@ extension ProgramName {
   /// True for `etcdctl`, `./etch` and `$(etcdctl`, but not for `fetch`.
   package static func isAtEnd(of bytes: ArraySlice<UInt8>) -> Bool {
     names.contains { name in
-      bytes.suffix(name.count).elementsEqual(name) && !Word.isNameCharacter(bytes.dropLast(name.count).last ?? 0)
+      bytes.last == name.last && bytes.suffix(name.count).elementsEqual(name)
+        && !Word.isNameCharacter(bytes.dropLast(name.count).last ?? 0)
     }
   }
 }
