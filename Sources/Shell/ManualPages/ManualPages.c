@@ -87,9 +87,6 @@ static const struct ManualPageFile files[] = {
   {"changes", page {
 #embed "../../etch/etch.docc/changes.md"
     , 0}},
-  {"older-changes", page {
-#embed "../../etch/etch.docc/older-changes.md"
-    , 0}},
   {"benchmarks", page {
 #embed "../../etch/etch.docc/benchmarks.md"
     , 0}},
