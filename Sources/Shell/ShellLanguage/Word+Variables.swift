@@ -90,8 +90,11 @@ extension Word {
 
   /// This isn't generic, because across modules that would take ten times as long.
   @inlinable public static func isVariableName(_ text: ArraySlice<UInt8>) -> Bool {
-    guard let first = text.first, !(UInt8(ascii: "0")...UInt8(ascii: "9")).contains(first) else { return false }
-    return text.allSatisfy(isNameCharacter)
+    text.first.map(beginsName) == true && text.allSatisfy(isNameCharacter)
+  }
+
+  @inlinable public static func beginsName(_ byte: UInt8) -> Bool {
+    isNameCharacter(byte) && !(UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
   }
 
   /// True for letters, digits and underscores.

@@ -53,11 +53,12 @@ extension ScriptCheck {
   /// Applies a command's effect on how the later lines are read. `--check` rehearses the command instead.
   func predict(_ parsed: CommandTable.Parsed, hasPlaceholders: Bool, at place: Place) async throws {
     let isTransaction = parsed.command.syntax == .requests && !forecast.mayBeInInputLines && !place.mayFail
-    if isTransaction, parsed.mayReadNextLines { return try await checkTransaction(in: place.reader) }
+    let mayReadNextLines = parsed.mayReadNextLines
+    if isTransaction, mayReadNextLines { return try await checkTransaction(in: place.reader) }
     if isTransaction, let document = parsed.words.first, document.origin == .hereDocument, document.template != nil {
       try await checkTransaction(in: ScriptReader(name: "", text: document.bytes, line: document.line + 1))
     }
-    if parsed.mayReadNextLines {
+    if mayReadNextLines {
       forecast.mayBeInInputLines = true
       if parsed.effects.contains(.readsFiles) { forecast.isLost = true }  // `import -` may read all that is left.
     }

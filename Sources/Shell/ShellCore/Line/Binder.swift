@@ -146,7 +146,11 @@ struct Binder {
       return .init(parsed: .init(command: command), first: simple.words[0], end: 0)
     }
     try expandVariables(in: &simple.words, at: 0..<simple.nameCount, simple.expansions, of: command)
-    let head = try table.head(of: simple.words[..<simple.nameCount])
+    // Most names are one word, which needn't be looked up again.
+    let head: CommandTable.Head =
+      simple.nameCount == 1 && simple.words[0].isKeyword(command.name)
+      ? .init(parsed: .init(command: command), first: simple.words[0], end: 1)
+      : try table.head(of: simple.words[..<simple.nameCount])
     // The system shell reads variables from its environment. Expanding them here would run their values as code.
     if command.syntax != .definition, !command.runsSystemLine {
       try expandVariables(in: &simple.words, at: simple.arguments.indices, simple.expansions, of: command)

@@ -168,7 +168,8 @@ extension CommandTable.Parsed {
   /// True if the command may take a script's next lines as its input, or as a password.
   package var mayReadNextLines: Bool {
     guard redirection?.input == nil else { return false }
-    return effects.contains(.readsInput) || command.flags.contains { $0.name == "interactive" && flags.isGiven($0) }
+    if effects.contains(.readsInput) { return true }
+    return !flags.isEmpty && command.flags.contains { $0.name == "interactive" && flags.isGiven($0) }
   }
 
   /// Everything that the line may do, including the commands that it runs and their pipes and files.

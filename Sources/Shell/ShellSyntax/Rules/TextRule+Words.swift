@@ -121,8 +121,10 @@ extension Word {
     variableParts.contains { part in
       part.contains { index in
         guard bytes[index] == UInt8(ascii: "$") else { return false }
+        guard index + 1 < part.upperBound else { return true }
+        let next = bytes[index + 1]
+        guard next == UInt8(ascii: "{") else { return !Word.beginsName(next) }
         let rest = bytes[(index + 1)..<part.upperBound]
-        guard rest.first == UInt8(ascii: "{") else { return !Word.isVariableName(rest.prefix(1)) }
         let name = rest.dropFirst().prefix(while: Word.isNameCharacter)
         return !Word.isVariableName(name) || rest.dropFirst(name.count + 1).first != UInt8(ascii: "}")
       }
