@@ -29,10 +29,12 @@ extension Invocation {
   }
 
   /// Describes the syntax error in a value that seems to be meant as JSON. A value that merely has brackets or an
-  /// equals sign, such as `[::1]:80` or `port=9090`, is reported only if the key's current value is JSON.
+  /// equals sign, such as `[::1]:80` or `port=9090`, is reported only if the key's current value is JSON. So are several
+  /// typed words, such as `.port 9090`, which may be meant to change one field.
   private func jsonProblem(of put: PutRequest) async -> String? {
     let value = put.value
-    let mayMeanJSON = value.hasOuterBracket || value.contains(UInt8(ascii: "="))
+    let mayMeanField = value.contains(UInt8(ascii: "=")) || (isTypedAtPrompt && value.contains(UInt8(ascii: " ")))
+    let mayMeanJSON = mayMeanField || value.hasOuterBracket
     guard mayMeanJSON, let error = value.jsonError, !value.isJSONLines else { return nil }
     if !value.beginsLikeJSON {
       guard let old = await localCopy(of: put.key)?.value, old.hasOuterBracket, old.jsonError == nil else { return nil }
@@ -55,7 +57,7 @@ extension Data {
 
   fileprivate var isJSONLines: Bool { split(separator: UInt8(ascii: "\n")).allSatisfy { $0.jsonError == nil } }
 
-  fileprivate var jsonError: JSONError? {
+  var jsonError: JSONError? {
     do {
       _ = try JSONScanner.singleValue(Array(self)[...])
       return nil
