@@ -54,10 +54,15 @@ package struct HelpPage {
       throw error
     }
     var section: ManualPage?
-    if hasManual { section = ManualPage.section(titled: query) ?? answers.first?.section(about: SearchText(query)) }
+    if hasManual { section = ManualPage.section(titled: query) ?? bestSection(about: SearchText(query), in: answers) }
     var parts = [finding, section.map(text(of:)), relatedFlags, relatedList(answers)].compactMap(\.self)
     if section == nil, let advice = sectionAdvice(among: answers, for: SearchText(query)) { parts.append(advice) }
     return definition(of: query) + parts.joined(separator: "\n")
+  }
+
+  /// A heading with one or two words of the query may have them by chance, so it must also be the best answer.
+  private func bestSection(about query: SearchText, in answers: [HelpSearch.Answer]) -> ManualPage? {
+    answers.prefix(query.stems.count > 2 ? answers.count : 1).lazy.compactMap { $0.section(about: query) }.first
   }
 
   private func relatedList(_ answers: [HelpSearch.Answer]) -> String? {

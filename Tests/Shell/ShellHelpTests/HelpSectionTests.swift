@@ -79,6 +79,9 @@ struct HelpSectionTests {
   @Test(arguments: [
     ("exit codes", "Error handling and exit codes"), ("slow requests", "Slow requests and high latency"),
     ("run script", "Running a script"), ("dry run", "Previewing changes with a dry run"),
+    ("replace text in many keys", "Replacing text"), ("change one JSON field", "Editing a value"),
+    ("keys that expire soon", "Finding keys"), ("keys without a lease", "Finding keys"),
+    ("save output", "Saving output"), ("clipboard", "Saving output"),
   ])
   func wordsOfHeading(query: String, heading: String) throws { #expect(try help(query).hasPrefix(heading)) }
 
