@@ -275,7 +275,7 @@ extension CommandSpelling {
 
   private static let withoutEquivalent: [Self] = [
     Self("flushall|flushdb|truncate|drop", advice: "to delete all keys with a prefix, use `del --prefix PREFIX`"),
-    Self("sed", advice: "use `get KEY | sed … | put KEY`, or `edit KEY`"),
+    Self("sed", advice: "use `edit KEY`, or `get KEY | sed … | put KEY`; for many keys, see `help each`"),
     Self("incr|decr|incrby|decrby|append|patch", advice: "use `edit KEY`, or `put KEY VALUE --if-rev REVISION`"),
     Self(
       "hget|hset|lpush|rpush|lrange|sadd|smembers|zadd",

@@ -4,6 +4,9 @@ extension FlagSpelling {
 
   private static let withEquivalent: [Self] = [
     Self("-o=wide -s", of: "ls", .flags("-l")),
+    Self("--sort=size", of: "ls", .flags("--order largest")),
+    Self("--sort=time", of: "ls", .flags("--order newest")),
+    Self("--sort=name", of: "ls", .flags("--order name")),
     Self("-a -A -1 -F -G -C -h -p --all --sort --keys-only --quorum", of: "ls", .ignored),
     Self("-a -C -F -f -h", of: "tree", .ignored),
     Self("--level= --max-depth=", of: "tree", .flags("-L")),
@@ -61,6 +64,9 @@ extension FlagSpelling {
     Self(
       "--include", of: "grep, get, ls, tree, find, keys, du, diff, export, del, rm",
       .advice("at the prompt, select the keys with a pattern, such as /app/*.json or /app/*/*.json")),
+    Self(
+      "--watch --follow", of: "health, status, cluster-health, endpoint health, endpoint status, member list",
+      .advice("use `top`, or put `every 2s` before the command")),
     Self("-size", of: "find", .advice("use `bigkeys PREFIX` to see the largest keys")),
     Self("-mmin -mtime", of: "find", .advice("at the prompt, use `diff --prefix PREFIX 5m` to see recent changes")),
     Self(

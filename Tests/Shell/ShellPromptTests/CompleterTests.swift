@@ -26,6 +26,16 @@ struct CompleterTests {
   }
 
   @Test(
+    "After a pipe, only etch's own each and put are completed",
+    arguments: [
+      ("ls /app | ea", ["each"]), ("ls | sort | e", ["each"]), ("get top | sed s/a/b/ | pu", ["put"]), ("ls | ", []),
+      ("ls | gr", []), ("ls | grep ea", []),
+    ])
+  func consumers(_ line: String, _ expected: [String]) async {
+    #expect(await Tab.insertions(line) == expected)
+  }
+
+  @Test(
     "Only a key that needs escapes gets them, and the common start of all is inserted",
     arguments: [
       (["漢字", "/app"], "get ", ["/app", "漢字"], ""), (["ünï", "über"], "get ", ["über", "ünï"], "ü"),

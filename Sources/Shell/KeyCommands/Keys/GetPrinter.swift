@@ -118,6 +118,7 @@ struct GetPrinter {
     if form == .response, !hasPrinted, invocation.pipeSelectsFields(of: response.kvs, isOneKey: isOneKey) {
       form = .objects
     }
+    if !hasPrinted, !isOneKey, let first = response.kvs.first { informOfPlaceholder(first) }
     if form != .response { invocation.willPrint(response.kvs) }  // Tracks secrets. `show(_:part:)` does so itself.
     if options.content == .keys, invocation.feedsLoop { for kv in response.kvs { invocation.willList(key: kv.key) } }
     if isOneKey, invocation.context.feedsPut, let kv = response.kvs.first { PipedPut.sourceObserver?(kv.value) }
@@ -137,6 +138,14 @@ struct GetPrinter {
       for kv in response.kvs { invocation.console.writeLine(invocation.pipedValue(kv.value) ?? kv.value) }
     }
     hasPrinted = true
+  }
+
+  /// APISIX stores `init_dir` under the name of each directory, and jq's error wouldn't name that key.
+  private func informOfPlaceholder(_ kv: KeyValue) {
+    guard kv.key.last == DirectoryPath.separator, !kv.value.isEmpty, invocation.personReadsMessages,
+      invocation.feedsJSONTool, kv.value.jsonError != nil
+    else { return }
+    invocation.inform("the value of \(Quoting.name(kv.key)) is not JSON; `get DIR/*` skips that key")
   }
 
   private func printBareValue(of kv: KeyValue) {

@@ -34,6 +34,8 @@ extension Invocation {
   /// True if the pipe's first program works on lines.
   package var feedsTextTool: Bool { pipeReader == .text && format == .simple }
 
+  package var feedsJSONTool: Bool { pipeReader == .json && format == .simple }
+
   package var feedsPager: Bool { typedPipeProgram.map(Self.pagers.contains) ?? false }
 
   /// The lines of a text as they are stored, because a search would miss escaped quotes. Other values take one line.

@@ -62,7 +62,10 @@ final class Completer: Sendable {
     let isRevision: (ArraySlice<UInt8>) -> Bool = { TypedRevision($0, withTimes: true) != nil }
     guard let typed = TypedLine(line, cursor: cursor, session.parser, isRevision: isRevision) else { return nothing }
     if let completion = completeVariable(typed, cursor, before: Array(next)) { return completion }
-    let expectation = session.translator.expectation(at: typed)
+    var expectation = session.translator.expectation(at: typed)
+    if case .nothing = expectation, typed.words.last?.isKeyword("|") == true, !typed.typed.isEmpty {
+      expectation = .keyword([Consumer.Kind.each, .put].map(\.rawValue))  // Programs are not completed.
+    }
     var value = typed
     var flag = ""  // The `--name=` before a value in the same word.
     if case .flagValue(_, let prefix) = expectation {
