@@ -74,6 +74,7 @@ package enum HelpTopics {
     ("access security secure ssl https x509 certificate", ["access", "serving"]),
     ("membership reconfiguration scaling resize multi", ["clusters", "member add", "member remove"]),
     ("bootstrap maintenance", ["clusters", "serving"]),
+    ("quorum", ["recovery"]),
     ("disaster", ["recovery", "snapshot restore", "incidents"]),
     ("metrics prometheus grafana alerting observability monitoring", ["metrics", "health"]),
     ("systemd daemon tuning", ["serving"]),

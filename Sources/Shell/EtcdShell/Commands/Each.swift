@@ -15,7 +15,7 @@ extension Command {
         grep -l '^done$' /jobs | each k del $k
         !cat hosts.txt | each h put /hosts/$h up
         ls /tenants | each t source tenant.etch
-        grep -l old /app | each k get $k | sed s/old/new/ | put $k
+        grep -l old /app | each k get $k | sed s/old/new/g | put $k
 
       `ls`, `find`, `keys`, `grep -l` and `get --keys-only` give full names, whatever the current directory. A directory
       keeps its final slash, and $NAME/quota has only one. `lease list` and `member list` give IDs, `user list` and
