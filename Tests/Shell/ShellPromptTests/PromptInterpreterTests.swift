@@ -96,7 +96,7 @@ struct PromptInterpreterTests {
       ("wal dump data", "--replay DATA-DIR"), ("drain m1", "move-leader"),
       ("undo --list", "undo --dry-run"), ("find /tmp -name 'lock*' -delete", "rm /tmp/lock*"),
       ("keys | xargs -n 1 del", "| each NAME del"), ("cat k|jq .a", "add spaces around the |"),
-      ("get k| jq .a", "add spaces around the |"), ("ls --sort size", "running: ls --order largest"),
+      ("get k| jq .a", "add spaces around the |"),
       ("health --watch", "every 2s"), ("sed -i s/1/2/ k", "help each"),
       ("ls | each sed s/1/2/", "| each k get $k | sed … | put $k"),
       ("put b 2 && get k > out && del k", "on its own line"), ("get k | cat;ls", "write `env ls`"),
@@ -109,14 +109,17 @@ struct PromptInterpreterTests {
 
   @Test(
     "A directory's own key is named if jq can't read its value",
-    arguments: [("init_dir", "jq", true), ("{}", "jq", false), ("''", "jq", false), ("init_dir", "cat", false)])
+    arguments: [("init_dir", "jq", true), ("{}", "jq", false), ("", "jq", false), ("init_dir", "cat", false)])
   func placeholderBeforeJSONTool(value: String, program: String, isNamed: Bool) async throws {
     let folder = TemporaryFolder()
     try FileManager.default.createSymbolicLink(atPath: folder.path + "/jq", withDestinationPath: "/bin/cat")
     let prompt = try await AnsweredPrompt(keys: ["/routes/1"])
-    try await prompt.type("put /routes/ \(value)\nPATH='\(folder.path)':$PATH")
+    _ = try await prompt.etcd.put(PutRequest("/routes/", value))
+    try await prompt.type("PATH='\(folder.path)':$PATH")
     let answer = try await prompt.type("get /routes/ --prefix | \(program) > /dev/null")
     #expect(answer.contains("/routes/ is not JSON") == isNamed && !answer.contains("Error"), "\(answer)")
+    #expect(answer.contains("DIR/*") == isNamed)
+    #expect(try await !prompt.type("get /rou --prefix | \(program) > /dev/null").contains("DIR/*"))
   }
 
   @Test(arguments: [("ls -t", "bca"), ("ls -ltr", "acb"), ("ll -S", "cab"), ("ls -Sr", "bac")])

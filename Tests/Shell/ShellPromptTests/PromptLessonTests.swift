@@ -37,6 +37,7 @@ struct PromptLessonTests {
     #expect(try await type("cat /a/x", at: prompt).contains("running: get /a/x"))
     #expect(try await !type("cat /b/x", at: prompt).contains("running:"))
     #expect(try await type("ll /a", at: prompt).contains("running: ls -l /a"))
+    #expect(try await type("ls /a --sort size", at: prompt).contains("running: ls /a --order largest"))
     #expect(try await type("get /a", at: prompt).contains("/a is not a key"))
     #expect(try await type("get /b", at: prompt) == "/b/x\n1\n")
   }

@@ -1,3 +1,4 @@
+import Essentials
 import EtcdAPI
 import Keyspace
 import ShellCore
@@ -23,6 +24,7 @@ struct GetPrinter {
   private let options: GetOptions
   private let invocation: Invocation
   private let isOneKey: Bool
+  private let startKey: Data
   private var hasPrinted = false
   private var heldBack: [KeyValue] = []
   private var heldBackMeter: InputMeter?
@@ -33,6 +35,7 @@ struct GetPrinter {
     self.options = options
     self.invocation = invocation
     isOneKey = request.rangeEnd.isEmpty
+    startKey = request.key
     let isSimple = invocation.format == .simple
     let printsKeysAndValues = isSimple && options.content != .keys && !options.printsValueOnly
     // `put` would store the newline that --print-value-only adds to binary data.
@@ -145,7 +148,8 @@ struct GetPrinter {
     guard kv.key.last == DirectoryPath.separator, !kv.value.isEmpty, invocation.personReadsMessages,
       invocation.feedsJSONTool, kv.value.jsonError != nil
     else { return }
-    invocation.inform("the value of \(Quoting.name(kv.key)) is not JSON; `get DIR/*` skips that key")
+    let advice = kv.key == startKey ? "; `get DIR/*` skips that key" : ""
+    invocation.inform("the value of \(Quoting.name(kv.key)) is not JSON\(advice)")
   }
 
   private func printBareValue(of kv: KeyValue) {

@@ -92,7 +92,7 @@ extension Binder {
         error.remedy = "`each` runs one command; for several, write `for NAME in $(LIST); do …; done`"
       } else if table.beginsCommand(name), !table.beginsCommand(body.words[0].text) {
         throw .loopUsage(at: body.words[0])  // As in `each del $k`.
-      } else if call.first.command == nil, ["sed", "jq", "awk", "tr"].contains(name) {
+      } else if call.first.command == nil, ["sed", "tr"].contains(name) {
         error = .loopUsage(at: body.words[0])
         error.remedy = "to change each value, write `| each k get $k | \(name) … | put $k`"
       }
