@@ -33,6 +33,7 @@ struct PromptInterpreterTests {
     arguments: [
       ("put a 1 && put b 2", "a=1 b=2", "OK"), ("cd /d; put a 'x;'; cat a;", "/d/a=x;", "x;"),
       ("let v = echo 5 && put a $v", "a=5", "OK"), ("put a '&&' ; txn put b 1 ; put c 2", "a=&& b=1 c=2", "SUCCESS"),
+      ("put a 1 && put b 2 > /dev/null && !true", "a=1 b=2", "OK"),
       ("put a 1; get none; put b 2", "a=1", "the rest of the line was not run"),
       ("put a closed; back soon", "", "in quotes"), ("put a make && make install", "", "unknown command"),
       ("put a 1; cat a none", "a=1", "key none not found"),

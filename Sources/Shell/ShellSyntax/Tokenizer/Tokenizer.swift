@@ -535,7 +535,11 @@ public struct Tokenizer {
 
   /// True if a `!` at the start of the next word would give the rest of the line to the system shell.
   private var mayBeginSystemLine: Bool {
-    guard tail == nil, hereDocuments.isEmpty, !awaitsDelimiter else { return false }
+    guard hereDocuments.isEmpty, !awaitsDelimiter else { return false }
+    // The text after an operator is the system shell's already, except for the next command after `> /dev/null`.
+    if let tail, commandStart <= tail.index || words.joiningNullDevices().contains(where: { $0.sign != nil }) {
+      return false
+    }
     return commandStart == words.count || rule.applies(commandStart == 0 ? words : Array(words[commandStart...]))
   }
 
