@@ -58,7 +58,7 @@ struct PromptInterpreterTests {
     "ls && login joe:x", "ls; put /db/password x", "cd /secrets && put db x", "echo x > /db/password",
     "pwd; useradd joe:x", "echo -n x | etcdctl put /db/password", "!echo x | etcdctl put /db/password",
     "if get a; then put /db/password x; fi", "if true\nthen\n  login joe:x\nfi", "get a || user add joe:x",
-    "p=x; put /db/password $p",
+    "p=x; put /db/password $p", "# put /db/password x", "put /a 1 # password=x",
     "for p in x y; do put /db/password $p; done", "for password in x; do echo; done",
     "for u in joe:x; do user add $u; done",
     "if get a | grep -q b; then put /db/password x; fi", "while [ $password != x ]; do sleep 1; done",
@@ -66,7 +66,7 @@ struct PromptInterpreterTests {
   func secretsStayOutOfTheHistory(line: String) {
     let translator = Translator(table: .standard)
     #expect(Entry(line, translator, directory: []).holdsSecret)
-    for plain in ["cd /app && put db x", "for k in a b; do\n  get /$k/password || put /$k/port 1\ndone"] {
+    for plain in ["cd /app && put db x # for now", "for k in a b; do\n  get /$k/password || put /$k/port 1\ndone"] {
       #expect(!Entry(plain, translator, directory: []).holdsSecret)
     }
   }

@@ -31,7 +31,14 @@ struct Entry: Sendable {
     let passesSecret = (lists + assignments).contains {
       finder.holdsSecret(in: $1, givenTo: $0, usedBy: outline.commands)
     }
-    if passesSecret || (isRunAsTyped ? SecretFinder.announcesPassword(line) : finder.holdsSecret(line)) {
+    // People put # before a line to keep it for later.
+    let comments = line.split(separator: "\n").flatMap {
+      " \($0)".split(separator: " #", omittingEmptySubsequences: false).dropFirst()
+    }
+    let hasSecretComment = comments.contains { finder.holdsSecret(String($0)) }
+    if passesSecret || hasSecretComment
+      || (isRunAsTyped ? SecretFinder.announcesPassword(line) : finder.holdsSecret(line))
+    {
       holdsSecret = true
       return
     }
