@@ -29,6 +29,12 @@ package struct SystemCommand: Sendable {
   private static let harmlessPrograms: Set = [
     "base64", "cat", "cut", "echo", "exit", "false", "gojq", "head", "jq", "tail", "tr", "true", "wc",
   ]
+  /// These can act too, but hardly while their output is stored.
+  private static let computingPrograms: Set = [
+    "awk", "basename", "date", "dirname", "expr", "hostname", "paste", "printf", "sed", "seq", "sort", "uniq",
+    "uuidgen",
+    "yq",
+  ]
   /// The launchers that pass on their program's status. `sudo` and `doas` also have status 1 if they fail themselves.
   private static let transparentLaunchers: Set = ["env", "command", "nice", "timeout"]
 
@@ -53,6 +59,9 @@ package struct SystemCommand: Sendable {
   package var answersWithOne: Bool { isPredicate || SystemLine.jsonTools.contains(decidingName) }
 
   package var onlyChecks: Bool { isPredicate || Self.harmlessPrograms.contains(decidingName) }
+
+  /// True for a check, a filter, or another program that is used only for its output.
+  package var onlyComputes: Bool { onlyChecks || Self.computingPrograms.contains(decidingName) }
 
   /// The call, and those that it leads to: `sudo -u me xargs rm`, `xargs rm` and `rm`.
   package var nestedCalls: [ArraySlice<SystemToken>] {

@@ -11,6 +11,8 @@ package struct ExternalProgram {
     let losesEnvironment: Bool
   }
 
+  package var onlyComputes: Bool { line.outline.commands.allSatisfy(\.onlyComputes) }
+
   /// The programs whose arguments are only text, or a command for another machine or container.
   private static let opaquePrograms: Set = [
     "echo", "printf", "grep", "man", "git", "logger", "ssh", "docker", "podman", "nerdctl", "crictl", "kubectl", "oc",
