@@ -58,6 +58,12 @@ struct Binder {
   {
     var parsed = try bindArguments(of: &simple, around: nil)
     let command = parsed.command
+    // In `repeat 3 1s`, the table has taken the pause for the command.
+    if command.syntax == .wrapper {
+      throw .badArguments(
+        "\(command.name) needs a command after its arguments", remedy: "write the command's name literally",
+        at: simple.words.last)
+    }
     if let error = simple.problem(.followsArguments) { record(error) }
     if let error = simple.problem(.invalidatesCommand) {
       // For one word, this error says more.
