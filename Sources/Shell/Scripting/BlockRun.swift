@@ -143,7 +143,7 @@ package struct BlockRun<Host: BlockHost> {
   private mutating func run(_ body: Block, while condition: Block, at word: Word) async throws {
     let header = Statement(words: [word], line: word.line)
     let isDryRun = session.settings.writes.isDryRun
-    if isDryRun, body.waits, body.parts.allSatisfy(\.isPartOfWait) {
+    if isDryRun, body.waits, body.parts.allSatisfy(\.isPartOfWait), !condition.steps.contains(where: hasResult) {
       try host.reach(header)
       return heldWrites.skipWaitingLoop()
     }
@@ -160,6 +160,13 @@ package struct BlockRun<Host: BlockHost> {
         }
       }
     }
+  }
+
+  /// True for a condition that later lines depend on, as in `until put /lock me --if-absent`.
+  private func hasResult(_ step: Block.Step) -> Bool {
+    let line = session.line(step)
+    let effects = (try? line.command.get().allEffects) ?? []
+    return line.assignedName != nil || effects.contains(.writesKeys)
   }
 
   private mutating func run(_ body: Block, for name: String, in list: [Block.ListWord], at word: Word) async throws {
