@@ -163,7 +163,7 @@ package struct Guards {
       let error = ShellError.emptyVariable(in: word, of: command.name)
       // An empty `$root` at the start, as in `$root/config`, may be intended. `cd` decides where later lines write.
       let isOnlyAtStart = word.valueParts.allSatisfy { !$0.isEmpty || $0.lowerBound == 0 }
-      if !isOnlyAtStart, mayWrite || command.name == "cd" { throw error }
+      if !isOnlyAtStart, mayWrite || command.name == "cd" || parsed.context.decidesBranch { throw error }
       try session.notePossibleMistake(Warning(error.message, remedy: error.remedy, at: word))
     }
   }

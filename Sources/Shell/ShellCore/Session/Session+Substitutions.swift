@@ -69,7 +69,8 @@ extension Session {
     let line = isAsked ? substitution.line.asked(decidesBranch: true) : substitution.line
     let place = line.statement.words[0]
     let runbook = Runbook(in: self)
-    let command = try line.validCommand()
+    var command = try line.validCommand()
+    if outer.command.isTest { command.context.decidesBranch = true }
     let capture = Capture(command: command, session: self, place: place)
     // In a test, a missing key is empty, as with etcdctl. Its pipe isn't asked for an answer, so that is the only "no".
     let wantsNo = isAsked || (outer.command.isTest && command.command.name == "get")
