@@ -3,13 +3,21 @@ package struct InsertedValue: Sendable {
   /// Stands for a value that is not known yet. It is valid as a key, a number, a duration and an ID.
   package static let placeholder = InsertedValue(Array("1".utf8))
 
-  /// A reason not to write to a key of this name.
+  /// A reason why the value may not be what a line means by it.
   package enum Flaw: Sendable {
     /// The value, or a segment of it, is the `null` that jq prints for a missing field.
     case null
     /// An empty variable has had a part in the name, which no longer shows the gap: `${path%/}` has removed the slash
     /// before it, or it has widened a listing.
     case lostSegment
+    /// `$(…)` has kept a stored value's final newline, which Bash would drop.
+    case finalNewline
+    /// The text of a listing, whose directories end in a slash.
+    case listing
+    /// The same, of a listing that needs guards which only a loop's own list has, as for `--exclude`.
+    case guardedListing
+
+    package var preventsWrite: Bool { self == .null || self == .lostSegment }
   }
 
   package var bytes: [UInt8]

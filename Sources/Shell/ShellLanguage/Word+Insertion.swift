@@ -29,7 +29,8 @@ extension Word {
     var result: [UInt8] = []
     result.reserveCapacity(2 * bytes.count)
     var position = 0
-    for insertion in insertions {
+    let hasFinalNewline = insertions.contains { $0.value.flaw == .finalNewline }
+    for insertion in hasFinalNewline ? insertions.map(droppingFinalNewlines) : insertions {
       let value = insertion.value
       let before = bytes[position..<insertion.place.lowerBound]
       position = insertion.place.upperBound
@@ -45,7 +46,7 @@ extension Word {
       if filler == nil { for gap in value.gaps { marks.valueParts.append(start + gap..<start + gap) } }
       if let kind = value.item { marks.itemParts.append(ItemPart(range: start..<result.count, kind: kind)) }
       if let trace = value.trace { marks.tracedValues.append(trace) }
-      if let flaw = value.flaw, filler == nil {
+      if let flaw = value.flaw, filler == nil, flaw.preventsWrite || marks.flaw == nil {
         let beginsSegment =
           start == 0 || result[start - 1] == Self.slash || (looksLikeFlag && result[start - 1] == UInt8(ascii: "="))
         if (beginsSegment && endsSegment) || value.bytes.contains(Self.slash) || flaw == .lostSegment {
@@ -68,6 +69,17 @@ extension Word {
     marks.variableParts = []
     marks.expansions = []
     unboxedMarks = marks
+  }
+
+  /// A value that is the whole argument stays exact, so that it can be copied or compared. As a part, it is as in Bash.
+  private func droppingFinalNewlines(of insertion: Insertion) -> Insertion {
+    guard insertion.value.flaw == .finalNewline, insertion.place != bytes.indices, !looksLikeFlag else {
+      return insertion
+    }
+    var text = insertion.value.bytes
+    while text.last == UInt8(ascii: "\n") { text.removeLast() }
+    let value = InsertedValue(text, trace: insertion.value.trace?.part(text))
+    return Insertion(value, of: insertion.name, at: insertion.place)
   }
 
   private static let slash = UInt8(ascii: "/")

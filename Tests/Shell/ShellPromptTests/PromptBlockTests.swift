@@ -51,6 +51,18 @@ struct PromptBlockTests {
     #expect(try await prompt.contents == ["a=other", "b=x"])
   }
 
+  @Test("No unknown program runs before the question, and no variable's value is shown in it")
+  func beforeTheQuestion() async throws {
+    let prompt = try await AnsweredPrompt()
+    let folder = TemporaryFolder()
+    try await enter("l='joe:hunter2 ann:tiger'", at: prompt)
+    let asked = try await enter(
+      "for u in $l; do put k $(touch \(folder.file("ran"))); done", at: prompt, answering: "n")
+    #expect(asked.contains("for 2 items") && !asked.contains("hunter2"), "\(asked)")
+    #expect((try? folder.read("ran")) == nil)
+    #expect(try await enter("for k in /a/b; do put $(basename $k) 1; done", at: prompt).contains("create 1 key"))
+  }
+
   @Test(
     "Other loops that write ask first",
     arguments: [

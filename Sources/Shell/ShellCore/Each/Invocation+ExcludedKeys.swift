@@ -5,9 +5,10 @@ import ShellLanguage
 
 extension Invocation {
   /// Leaves out the keys that the loop's listing has excluded, as if the command had that `--exclude` too. This applies
-  /// to each argument that selects many keys for a write, through a variable or a `cd` within the loop.
+  /// to each argument that selects many keys for a write or a stored result, through a variable or a `cd` within
+  /// the loop.
   mutating func spareExcludedKeys(of loop: RunningLoop) async throws {
-    guard loop.hasExclusions, command.effects.contains(.writesKeys) || selectsForWrite,
+    guard loop.hasExclusions, command.effects.contains(.writesKeys) || selectsForWrite || ValueTrace.current != nil,
       let first = command.parameters.first, first.isKey || first.kind == .directory,
       command.flags.contains(where: { $0.name == Scope.exclusions.flag.name })
     else { return }

@@ -58,15 +58,21 @@ extension Invocation {
       var line = rest.prefix { $0 != UInt8(ascii: "\n") }
       rest = rest.dropFirst(line.count + 1)
       number += 1
-      if !isExact { line = try item(inLine: line, number) }
+      // A filter such as `cut` may leave a space before a name.
+      let isAsListed = isExact && (names[Array(line)] != nil || rows.contains(line))
+      if !isAsListed { line = try item(inLine: line, number) }
       if line.isEmpty { continue }
       try meter.add(bytes: line.count + ItemList.overhead)
       let bytes = Array(line)
       if let kind = names[bytes] {  // A name that a filter such as `grep` has passed on is still that key.
         items.append(Item(bytes: bytes, kind: kind, trace: trace.part(bytes)))
       } else if !listing.headings.contains(line) {
-        items.append(
-          Item(bytes: bytes, kind: rows.contains(line) ? .row : .text, trace: trace.part(bytes), line: number))
+        var item = Item(bytes: bytes, kind: rows.contains(line) ? .row : .text, trace: trace.part(bytes), line: number)
+        if bytes.elementsEqual("null".utf8) {
+          item.flaw = .null
+          item.trace = nil  // It is no secret, and the error must be able to name it.
+        }
+        items.append(item)
       }
     }
     return items

@@ -16,7 +16,7 @@ package struct Item: Sendable {
   let kind: ItemKind?
   /// The evidence that the item is secret, and the keys that it was computed from.
   var trace: TracedValue?
-  /// The item's line in the output of a program; nil for a name from a listing.
+  /// The item's position in a program's output or a variable; nil for a typed word, and for a name from a listing.
   var line: Int?
 
   var gaps: [Int] = []  // See `InsertedValue`.
@@ -31,11 +31,19 @@ package struct Item: Sendable {
     self.line = line
   }
 
-  /// False for a program's line, which may contain a password.
+  /// False for a program's line or a variable's value, which may contain a password.
   package func isShown(in session: Session) -> Bool { line == nil || session.settings.showsSecrets }
 
   package func shown(in session: Session) -> String {
     isShown(in: session) ? Quoting.shown(bytes) : "line \(line ?? 0) of the list"
+  }
+}
+
+extension ItemKind {
+  /// The kind of a name in a listing's saved text, which a filter may have shortened. Nil unless it is a directory.
+  init?(ofDirectoryInText name: [UInt8]) {
+    guard name.last == DirectoryPath.separator else { return nil }
+    self = name.first == DirectoryPath.separator ? .directory : .text
   }
 }
 

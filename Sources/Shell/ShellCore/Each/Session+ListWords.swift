@@ -15,16 +15,36 @@ extension Session {
       let source = try binder.bind(list: &simple)
       try await refuseLocalFile(in: source)
       parsed.inner = source
-      return try await Invocation(parsed, session: self, viewpoint: viewpoint, console: console, etcd: etcd).items()
+      let found = try await Invocation(parsed, session: self, viewpoint: viewpoint, console: console, etcd: etcd)
+        .items()
+      if let item = found.items.first(where: {
+        $0.kind == .text && $0.line != nil && $0.bytes.contains(where: Self.isBlank)
+      }) {
+        throw ShellError.badArguments(
+          "\(item.shown(in: self)) has white space, so it could be one item or several",
+          remedy: "print each item on its own line; for whole lines, write `LISTING | PROGRAM | each NAME COMMAND`",
+          at: line.statement.words[1])
+      }
+      return found
     }
     if let pending = parsed.pending, let filled = try await fill(parsed, pending) { parsed = filled.command }
     return (try Self.items(in: parsed.words[0], typedAs: line.statement.words[1]), nil)
   }
 
+  private static func isBlank(_ byte: UInt8) -> Bool { " \t\n".utf8.contains(byte) }
+
   /// Splits a word at the white space in its unquoted values, as Bash does.
   private static func items(in word: Word, typedAs typed: Word) throws(ShellError) -> [Item] {
     let value = InsertedValue(word)
-    var whole = Item(bytes: value.bytes, kind: value.item, trace: value.trace)
+    if value.flaw == .lostSegment { throw word.errorForFlaw }
+    if value.flaw == .guardedListing {
+      throw .badArguments(
+        "this list comes from a listing with --exclude or an empty variable, which the loop could not take into account",
+        remedy: "put the listing into the loop, as in `for NAME in $(LISTING)`", at: typed)
+    }
+    let isListing = value.flaw == .listing
+    let mayBeSecret = !word.valueParts.isEmpty && !isListing && !word.hasListedName(at: 0)
+    var whole = Item(bytes: value.bytes, kind: value.item, trace: value.trace, line: mayBeSecret ? 1 : nil)
     whole.gaps = value.gaps
     whole.flaw = value.flaw
     let text = BashText([typed])
@@ -32,15 +52,18 @@ extension Session {
     // A listed name stays exact.
     guard quoting.contains(false), !typed.isUnquotedJSON, !word.hasListedName(at: 0) else { return [whole] }
 
-    let isBlank = { (byte: UInt8) in " \t\n".utf8.contains(byte) }
     let values = word.valueParts.map { word.bytes[$0] }
+    let hasSeveral = values.contains { $0.contains(where: isBlank) }
     if values.contains(where: { $0.contains { $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "?") } }) {
+      let remedy =
+        hasSeveral
+        ? "for a program's lines, write `!PROGRAM | each NAME COMMAND`; for keys, write the listing in the loop's $(…)"
+        : "put it in double quotes"
       throw .badArguments(
-        "a value in the list has a wildcard, which could mean keys or files",
-        remedy: "put it in double quotes; for a program's lines, write `!PROGRAM | each NAME COMMAND`", at: typed)
+        "a value in the list has a wildcard, which could mean keys or files", remedy: remedy, at: typed)
     }
     let hasQuotes = text.unquoted.count { $0 == UInt8(ascii: "\"") } > quoting.count
-    guard values.contains(where: { $0.contains(where: isBlank) }) else {
+    guard hasSeveral else {
       return word.bytes.isEmpty && !hasQuotes ? [] : [whole]
     }
     guard !hasQuotes else {
@@ -54,8 +77,9 @@ extension Session {
       let bytes = Array(piece)
       rest = rest.dropFirst(bytes.count).drop(while: isBlank)
       try meter.add(bytes: bytes.count + ItemList.overhead)
-      var item = Item(bytes: bytes, kind: nil, trace: value.trace?.part(bytes))
-      if value.flaw == .lostSegment { item.flaw = .lostSegment }
+      var item = Item(
+        bytes: bytes, kind: isListing ? ItemKind(ofDirectoryInText: bytes) : nil, trace: value.trace?.part(bytes),
+        line: mayBeSecret ? items.count + 1 : nil)
       item.gaps = value.gaps.filter { piece.startIndex < $0 && $0 <= piece.endIndex }.map { $0 - piece.startIndex }
       if bytes.elementsEqual("null".utf8), !typed.expansions.isEmpty { item.flaw = .null }
       items.append(item)

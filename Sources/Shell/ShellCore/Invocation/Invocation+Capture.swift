@@ -1,3 +1,4 @@
+import ShellFlags
 import ShellLanguage
 import ShellTerminal
 
@@ -58,10 +59,25 @@ struct Capture {
     }
     var value = InsertedValue(bytes, trace: trace.result(bytes))
     if let source = command.words.last, source.bytes == bytes { value.takeFacts(from: source) }
-    if runsPrograms, bytes.trimmed.elementsEqual("null".utf8) { value.flaw = .null }
-    if command.layers.contains(where: \.listsWithEmptyVariable) { value.flaw = .lostSegment }
+    if isForShell, bytes.last == UInt8(ascii: "\n"), value.flaw == nil { value.flaw = .finalNewline }
+    if let listing = command.layers.first(where: { $0.command.listsItems?($0.flags) == true }) {
+      value.flaw = flaw(of: listing)
+      if !bytes.contains(where: " \t\n".utf8.contains) { value.item = ItemKind(ofDirectoryInText: bytes) }
+    }
+    if runsPrograms, bytes.trimmed.elementsEqual("null".utf8) {
+      value.flaw = .null
+      value.trace = nil  // It is no secret, and the error must be able to name it.
+    }
     value.revision = result.revision
     return (value, no)
+  }
+
+  private func flaw(of listing: CommandTable.Parsed) -> InsertedValue.Flaw {
+    // `keys /tenants/$name` without a name lists all tenants.
+    if listing.words.contains(where: { $0.endsInEmptyVariable(asPrefix: false) }) { return .lostSegment }
+    let hasExclusions =
+      listing.flags.isGiven(Scope.exclusions) || listing.flags.isGiven(Scope.optionalExclusions)
+    return hasExclusions || listing.systemLine?.emptyName(in: session.variables) != nil ? .guardedListing : .listing
   }
 
   private var runsPrograms: Bool {
@@ -115,11 +131,4 @@ extension Invocation {
   }
 
   package func unknownInDryRun(_ subject: String) -> ShellError { capture.unknownInDryRun(subject) }
-}
-
-extension CommandTable.Parsed {
-  /// True for `keys /tenants/$name` without a name, which lists all tenants.
-  fileprivate var listsWithEmptyVariable: Bool {
-    command.listsItems?(flags) == true && words.contains { $0.endsInEmptyVariable(asPrefix: false) }
-  }
 }

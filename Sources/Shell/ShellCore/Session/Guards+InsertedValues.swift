@@ -3,7 +3,9 @@ import ShellLanguage
 extension Guards {
   /// Throws if the value of a variable or an expansion can't be what the line means by it.
   func checkInsertedValues(in parsed: CommandTable.Parsed, mayWrite: Bool) throws(ShellError) {
-    if mayWrite, !parsed.flags.isEmpty, let word = parsed.flags.typed.first(where: { $0.word.flaw != nil })?.word {
+    if mayWrite, !parsed.flags.isEmpty,
+      let word = parsed.flags.typed.first(where: { $0.word.flaw?.preventsWrite == true })?.word
+    {
       throw word.errorForFlaw
     }
     for index in parsed.words.indices where parsed.words[index].origin != .bare {
@@ -13,7 +15,12 @@ extension Guards {
       let isName = parameter.isKey || parameter.kind == .directory
       if mayWrite, let flaw = word.flaw {
         let isNullValue = flaw == .null && parameter.kind == .value && word.bytes.trimmed.elementsEqual("null".utf8)
-        if isName || isNullValue { throw word.errorForFlaw }
+        if (isName && flaw.preventsWrite) || isNullValue { throw word.errorForFlaw }
+        if isName, flaw == .finalNewline, word.bytes.last == UInt8(ascii: "\n") {
+          throw .badArguments(
+            "this name ends in a newline, which the stored value has",
+            remedy: "to drop the newline, write $(get KEY | cat)", at: word)
+        }
       }
       // In Bash, an unquoted value may be a flag, or several names.
       guard isName, word.origin == .variable, word.quotedSource?.first != UInt8(ascii: "\"") else { continue }
@@ -34,7 +41,7 @@ extension Guards {
 }
 
 extension Word {
-  fileprivate var errorForFlaw: ShellError {
+  var errorForFlaw: ShellError {
     guard flaw == .null else {
       return .badArguments(
         "this name comes from a path with an empty variable", remedy: "check what sets the variable", at: self)

@@ -175,12 +175,51 @@ struct BlockTests {
     #expect(try await ScriptCase("put /z 1\nfor i in 1 2; do put /k$i 1; del /a; done\nundo").changes == ["/z=1"])
   }
 
+  @Test("A listing in a variable keeps its directories, or is refused if it needs a loop's guards")
+  func savedListing() async throws {
+    let loop = "\nfor t in $l; do put $t/y 3; done"
+    #expect(try await ScriptCase("l=$(ls /t)" + loop).changes == ["/t/a/y=3", "/t/b/y=3"])
+    #expect(try await ScriptCase("t=$(ls /t | sed 1q)\nput $t/y 3").changes == ["/t/a/y=3"])
+    #expect(try await ScriptCase("l=$(keys /t/)\nput /l $l\nfor k in $l; do del $k; done").changes.count == 3)
+    try await ScriptCase("l=$(ls /t)\nfor t in $l; do [ $t = /t/a ] || rm -r $t; done").expectRefusal("ends in /")
+    try await ScriptCase("l=$(ls /t --exclude b)" + loop).expectRefusal("put the listing into the loop")
+    try await ScriptCase("e=\nl=$(ls /t | grep \"$e\")" + loop).expectRefusal("put the listing into the loop")
+    try await ScriptCase("e=\nl=$(ls /t/$e)\nfor t in $l; do rm -r /t/$(basename $t); done").expectRefusal("empty")
+    let inner = "put /t/a/s 1\nfor t in $(ls /t --exclude s); do l=$(keys $t); for k in $l; do del $k; done; done"
+    #expect(try await ScriptCase(inner).changes == ["/t/a/s=1", "-/t/a/x", "-/t/b/x"])
+  }
+
+  @Test(arguments: [
+    ("for k in $(keys /t/ | xargs); do del $k; done", "one item or several"),
+    ("for k in $(keys /t/ | sed 's/^/ /'); do put $k 3; done", "white space"),
+    ("keys /t/ | sed 's/^/ /' | each k put $k 3", "white space"),
+    ("l='a? b'\nfor k in $l; do put $k 1; done", "remedy: for a program's lines"),
+    ("!echo null | each v put /a $v", "output is null"), ("!echo null | each k put /t/$k 1", "output is null"),
+    ("v=$(get /doc | sed s/.*/null/)\nput /a $v", "output is null"), ("repeat 3 1s", "needs a command"),
+    ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
+  ])
+  func doubtfulValue(lines: String, refusal: String) async throws {
+    try await ScriptCase(lines).expectRefusal(refusal)
+  }
+
+  @Test("A stored value's final newline is copied, but is no part of a longer argument")
+  func finalNewline() async throws {
+    let head = "put /e $'p\\n'\ne=$(get /e)\n"
+    let used = try await ScriptCase(head + "put /c $e\nput /d/$e/x \"<$(get /e)>\"\nset /e 1 --swap-with-value=$e")
+    #expect(used.changes == ["/c=p\n", "/d/p/x=<p>", "/e=1"], "\(used)")
+    let asName = try await ScriptCase(head + "put $e 1")
+    #expect(asName.errors.contains("ends in a newline") && asName.changes == ["/e=p\n"], "\(asName)")
+  }
+
   @Test func dryRun() async throws {
     func preview(_ lines: String, runsPipes: Bool = false) async throws -> ScriptCase {
       try await ScriptCase(lines) { $0.writes = .dryRun(runsKeptPrograms: runsPipes) }
     }
     let followed = try await preview("put /b 1\nif get /b; then put /c 1; fi\nuntil get /none; do sleep 9; done")
     #expect(followed.status == 0 && followed.errors.contains("create 2 keys") && followed.changes == [], "\(followed)")
+    let locked = try await preview(
+      "until put /l 1 --if-absent; do sleep 1; done\nuntil v=$(get /l); do sleep 1; done\nput /c $v")
+    #expect(locked.status == 0 && locked.errors.contains("create 2 keys"), "\(locked)")
     let piped = "if get /a | grep -q o; then put /c 1; fi"
     #expect(try await preview(piped, runsPipes: true).errors.contains("create 1 key"))
     try await preview(piped).expectRefusal("cannot know")
