@@ -114,6 +114,7 @@
       await --prefix /app/ --rev 1 --count 35000
       --atomic -c 'cp -r /app /copy'
       --dry-run -c 'cp -r /app /copy'
+      --dry-run -c 'keys /app/ | each k del $k'
       cp -r /app /copy
       mv -r /copy /moved
       del --prefix /moved/ --prev-kv

@@ -48,7 +48,10 @@ struct Overlay: Sendable {
   mutating func load(_ wanted: some Sequence<Data>) async throws(EtcdError) {
     for batch in unloadedKeys(among: wanted).chunks(of: 1000) {
       let found = try await base.pairs(of: batch, at: start)
-      for key in batch { stored[key] = .some(found[key]) }
+      for key in batch {
+        stored[key] = .some(found[key])
+        memorySize += Self.copiesOfValue * (found[key]?.value.count ?? 0)
+      }
     }
   }
 
@@ -224,8 +227,11 @@ struct Overlay: Sendable {
     memorySize += Self.memorySize(of: size)
   }
 
-  /// Estimates the memory for one pair, including the copies made for the final diff or transaction.
-  private static func memorySize(of byteCount: Int) -> Int { 3 * byteCount + 1500 }
+  /// Includes the copies made for the final diff or transaction.
+  private static let copiesOfValue = 3
+
+  /// Estimates the memory for one pair.
+  private static func memorySize(of byteCount: Int) -> Int { copiesOfValue * byteCount + 1500 }
 
   private func checkMemory() throws(EtcdError) {
     guard memorySize > SizeLimit.store.bytes else { return }
