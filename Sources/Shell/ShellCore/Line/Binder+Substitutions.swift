@@ -57,7 +57,9 @@ extension Binder {
   }
 
   /// Turns a program with its expanded words and its pipe into a `!` line, which has all the guards for programs.
-  mutating func convertToSystemLine(_ parsed: inout CommandTable.Parsed) throws(ShellError) {
+  ///
+  /// - Parameter names: the variables that the words have used.
+  mutating func convertToSystemLine(_ parsed: inout CommandTable.Parsed, using names: [String]) throws(ShellError) {
     let settingCount = parsed.words.prefix { $0.origin != .variable && $0.assignment != nil }.count
     let name = parsed.words[settingCount]
     // A script may install the program, or set PATH, before the line runs.
@@ -69,15 +71,22 @@ extension Binder {
     }
     var texts: [String] = []
     for (index, word) in parsed.words.enumerated() {
-      guard let text = String(validating: word.bytes, as: UTF8.self), !word.bytes.contains(0),
+      guard String(validating: word.bytes, as: UTF8.self) != nil, !word.bytes.contains(0),
         word.origin != .hereDocument
       else {
         throw .badArguments(
           "a program's argument cannot be a here-document or binary data",
           remedy: "pass the data through a pipe or a file instead, as in `get KEY | PROGRAM`", at: word)
       }
-      let setting = index < settingCount ? word.assignment : nil
-      texts.append(setting.map { $0.name + "=" + SystemLine.quoting($0.value.text) } ?? SystemLine.quoting(text))
+      let head = index < settingCount ? word.assignment.map { $0.name + "=" } ?? "" : ""
+      let (text, hasSecret) = systemText(of: word, from: head.utf8.count, using: names)
+      // A lone program's arguments are visible in the process list anyway, as in Bash.
+      if hasSecret, index < settingCount || parsed.redirection?.output != nil {
+        throw .badArguments(
+          "other users could read this secret in the process list",
+          remedy: "assign the whole value to a variable first, and write \"$NAME\" here", at: word)
+      }
+      texts.append(head + text)
     }
     texts[texts.count - 1] += exchange(&parsed.context.streams, with: Streams()).systemText
     if let output = parsed.redirection?.output {
@@ -90,6 +99,29 @@ extension Binder {
     parsed.command = system
     parsed.words = [line]
     parsed.redirection = parsed.redirection?.input.map(Redirection.init)
+  }
+
+  /// Quotes a word for the system shell, whose line other users can read. It gets secret variables from its environment.
+  ///
+  /// - Returns: the text, and whether it still has a secret, which no variable holds.
+  private func systemText(of word: Word, from start: Int, using names: [String]) -> (text: String, hasSecret: Bool) {
+    func quoted(_ range: Range<Int>) -> String {
+      SystemLine.quoting(String(decoding: word.bytes[range], as: UTF8.self))
+    }
+    var text = ""
+    var position = start
+    var hasSecret = false
+    for part in word.valueParts where part.lowerBound >= position {
+      let value = Array(word.bytes[part])
+      guard word.tracedValues.contains(where: { $0.bytes == value && $0.isSecret }) else { continue }
+      guard let name = names.first(where: { expander?.variables.valueForPrograms($0) == value }) else {
+        hasSecret = true
+        continue
+      }
+      text += quoted(position..<part.lowerBound) + "\"${\(name)?}\""
+      position = part.upperBound
+    }
+    return (text + quoted(position..<word.bytes.count), hasSecret)
   }
 }
 

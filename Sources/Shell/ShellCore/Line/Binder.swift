@@ -56,6 +56,8 @@ struct Binder {
   mutating func bind(_ simple: inout SimpleCommand, editing: (SystemLine) -> SystemLine = { $0 }) throws(ShellError)
     -> CommandTable.Parsed
   {
+    let programVariables =
+      simple.nameCount == 0 && simple.command?.syntax == .program ? Call.command(simple).variableNames : []
     var parsed = try bindArguments(of: &simple, around: nil)
     let command = parsed.command
     // In `repeat 3 1s`, the table has taken the pause for the command.
@@ -75,7 +77,7 @@ struct Binder {
       parsed.context.feedsFile = parsed.systemLine?.writesFile == true
     }
     parsed.context.streams = simple.streams
-    if command.syntax == .program { try convertToSystemLine(&parsed) }
+    if command.syntax == .program { try convertToSystemLine(&parsed, using: programVariables) }
     if parsed.command.runsSystemLine, parsed.redirection?.output == nil {
       parsed.words[0].bytes = Array(editing(SystemLine(parsed.words[0].text)).text.utf8)
     }

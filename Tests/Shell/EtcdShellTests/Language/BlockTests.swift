@@ -211,6 +211,23 @@ struct BlockTests {
     #expect(asName.errors.contains("ends in a newline") && asName.changes == ["/e=p\n"], "\(asName)")
   }
 
+  @Test("A secret reaches a program in $(…), but not the command line of its shell")
+  func secretInProcessList() async throws {
+    let lines = """
+      password='hunter 2'
+      x=$(printf %s "a:$password:" | { cat; echo "$BASH_EXECUTION_STRING"; })
+      y=$(P=$password printenv P | cat)
+      put /x $x
+      put /y $y
+      """
+    let result = try await ScriptCase(lines)
+    try #require(result.changes.count == 2, "\(result)")
+    #expect(result.changes[0].hasPrefix("/x=a:hunter 2:") && result.changes[0].contains("printf"), "\(result)")
+    #expect(result.changes[0].ranges(of: "hunter").count == 1 && result.changes[1] == "/y=hunter 2", "\(result)")
+    let nested = try await ScriptCase("put /password hunter2\nx=$(P=$(get /password) printenv P)")
+    #expect(nested.errors.contains("process list"), "\(nested)")
+  }
+
   @Test func dryRun() async throws {
     func preview(_ lines: String, runsPipes: Bool = false) async throws -> ScriptCase {
       try await ScriptCase(lines) { $0.writes = .dryRun(runsKeptPrograms: runsPipes) }
