@@ -56,8 +56,10 @@ extension Variables {
     var result = InsertedValue.placeholder
     result.revision = 1
     for name in names {
-      try? assign(result, to: name)  // It is too small to be refused.
       hasPlaceholders = true
+      // An assignment examines the name and the value for secrets, which would give the same result again.
+      let isUnchanged = [name, name + "_revision"].allSatisfy { values[$0] == result.bytes && isOrdinary($0) }
+      if !isUnchanged { try? assign(result, to: name) }  // It is too small to be refused.
     }
   }
 }

@@ -64,7 +64,7 @@ struct Capture {
       value.flaw = flaw(of: listing)
       if !bytes.contains(where: " \t\n".utf8.contains) { value.item = ItemKind(ofDirectoryInText: bytes) }
     }
-    if runsPrograms, bytes.trimmed.elementsEqual("null".utf8) {
+    if bytes.trimmed.elementsEqual("null".utf8), runsPrograms {
       value.flaw = .null
       value.trace = nil  // It is no secret, and the error must be able to name it.
     }

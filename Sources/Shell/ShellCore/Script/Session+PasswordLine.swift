@@ -21,7 +21,7 @@ extension Line {
     guard case .success(let parsed) = command else {
       return words.contains { $0.bytes.elementsEqual("user".utf8) || $0.isKeyword("login") }
     }
-    return parsed.inner == nil ? parsed.mayPrecedePassword : parsed.layers.last?.mayPrecedePassword == true
+    return parsed.mayPrecedePassword
   }
 
   /// True for `user add NAME --interactive=false`, and for any invalid line with that flag.
@@ -34,7 +34,10 @@ extension Line {
 }
 
 extension CommandTable.Parsed {
-  fileprivate var mayPrecedePassword: Bool { lacksPassword || (command.name == "login" && !hasPasswordInWords) }
+  fileprivate var mayPrecedePassword: Bool {
+    if command.syntax != .quotation, let inner { return (loop?.sample ?? inner).mayPrecedePassword }
+    return lacksPassword || (command.name == "login" && !hasPasswordInWords)
+  }
 
   /// True for a command that sets a password, if neither its line nor a file gives one.
   fileprivate var lacksPassword: Bool {

@@ -132,6 +132,9 @@ package struct Variables: Sendable {
   /// True if a line of the script has set the variable.
   func isAssigned(_ name: String) -> Bool { values[name] != nil && !parameters.contains(name) }
 
+  /// False for a variable from `-v`, and for the item of a loop.
+  package func isOrdinary(_ name: String) -> Bool { !parameters.contains(name) && items[name] == nil }
+
   /// Hides the variable from now on, because it has been written to a key with a secret name.
   mutating func hide(_ name: String) {
     guard let value = value(of: name) else { return }
