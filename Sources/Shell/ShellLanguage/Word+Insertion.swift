@@ -30,7 +30,7 @@ extension Word {
     result.reserveCapacity(2 * bytes.count)
     var position = 0
     let hasFinalNewline = insertions.contains { $0.value.flaw == .finalNewline }
-    for insertion in hasFinalNewline ? insertions.map(droppingFinalNewlines) : insertions {
+    for insertion in hasFinalNewline ? insertions.map(droppingFinalNewline) : insertions {
       let value = insertion.value
       let before = bytes[position..<insertion.place.lowerBound]
       position = insertion.place.upperBound
@@ -72,12 +72,17 @@ extension Word {
   }
 
   /// A value that is the whole argument stays exact, so that it can be copied or compared. As a part, it is as in Bash.
-  private func droppingFinalNewlines(of insertion: Insertion) -> Insertion {
-    guard insertion.value.flaw == .finalNewline, insertion.place != bytes.indices, !looksLikeFlag else {
+  private func droppingFinalNewline(of insertion: Insertion) -> Insertion {
+    // As in `value(/k)=$old`.
+    let before = bytes[..<insertion.place.lowerBound]
+    let sign = before.reversed().prefix(while: " =!<>\"".utf8.contains)
+    let isCompared = sign.contains(where: "=<>".utf8.contains) && before.dropLast(sign.count).last == UInt8(ascii: ")")
+    guard insertion.value.flaw == .finalNewline, insertion.value.bytes.last == UInt8(ascii: "\n"),
+      insertion.place != bytes.indices, !looksLikeFlag, !isCompared
+    else {
       return insertion
     }
-    var text = insertion.value.bytes
-    while text.last == UInt8(ascii: "\n") { text.removeLast() }
+    let text = Array(insertion.value.bytes.dropLast())
     let value = InsertedValue(text, trace: insertion.value.trace?.part(text))
     return Insertion(value, of: insertion.name, at: insertion.place)
   }

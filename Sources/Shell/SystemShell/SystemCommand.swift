@@ -31,7 +31,8 @@ package struct SystemCommand: Sendable {
   ]
   /// These can act too, but hardly while their output is stored.
   private static let computingPrograms: Set = [
-    "awk", "basename", "date", "dirname", "expr", "hostname", "paste", "printf", "sed", "seq", "sort", "uniq",
+    "awk", "basename", "date", "dirname", "expr", "hostname", "md5sum", "paste", "printf", "rev", "sed", "seq",
+    "sha256sum", "sort", "uname", "uniq", "whoami",
     "uuidgen",
     "yq",
   ]

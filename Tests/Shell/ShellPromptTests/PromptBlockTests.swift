@@ -59,6 +59,7 @@ struct PromptBlockTests {
     let asked = try await enter(
       "for u in $l; do put k $(touch \(folder.file("ran"))); done", at: prompt, answering: "n")
     #expect(asked.contains("for 2 items") && !asked.contains("hunter2"), "\(asked)")
+    try await enter("for u in a; do\n!touch \(folder.file("ran")) | put $u\ndone", at: prompt, answering: "n")
     #expect((try? folder.read("ran")) == nil)
     #expect(try await enter("for k in /a/b; do put $(basename $k) 1; done", at: prompt).contains("create 1 key"))
   }

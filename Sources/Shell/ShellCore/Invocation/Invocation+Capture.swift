@@ -59,8 +59,13 @@ struct Capture {
     }
     var value = InsertedValue(bytes, trace: trace.result(bytes))
     if let source = command.words.last, source.bytes == bytes { value.takeFacts(from: source) }
-    if isForShell, bytes.last == UInt8(ascii: "\n"), value.flaw == nil { value.flaw = .finalNewline }
-    if let listing = command.layers.first(where: { $0.command.listsItems?($0.flags) == true }) {
+    if isForShell, bytes.firstIndex(of: UInt8(ascii: "\n")) == bytes.count - 1, value.flaw == nil {
+      value.flaw = .finalNewline
+    }
+    let layers = command.layers
+    if let listing = layers.first(where: { $0.command.listsItems?($0.flags) == true }),
+      layers.allSatisfy({ $0.loop == nil })
+    {
       value.flaw = flaw(of: listing)
       if !bytes.contains(where: " \t\n".utf8.contains) { value.item = ItemKind(ofDirectoryInText: bytes) }
     }

@@ -110,18 +110,28 @@ extension Binder {
     }
     var text = ""
     var position = start
-    var hasSecret = false
+    var secrets = word.tracedValues.filter(\.isSecret).map(\.bytes)
     for part in word.valueParts where part.lowerBound >= position {
       let value = Array(word.bytes[part])
-      guard word.tracedValues.contains(where: { $0.bytes == value && $0.isSecret }) else { continue }
-      guard let name = names.first(where: { expander?.variables.valueForPrograms($0) == value }) else {
-        hasSecret = true
+      guard let index = secrets.firstIndex(of: value), let reference = reference(to: value, among: names) else {
         continue
       }
-      text += quoted(position..<part.lowerBound) + "\"${\(name)?}\""
+      secrets.remove(at: index)
+      text += quoted(position..<part.lowerBound) + reference
       position = part.upperBound
     }
-    return (text + quoted(position..<word.bytes.count), hasSecret)
+    return (text + quoted(position..<word.bytes.count), !secrets.isEmpty)
+  }
+
+  /// The system shell's text for the value of one of these variables, or of etch's own. Nil if none holds the value.
+  private func reference(to value: [UInt8], among names: [String]) -> String? {
+    guard let variables = expander?.variables else { return nil }
+    for name in names + variables.values.keys.sorted() {
+      let held = variables.valueForPrograms(name)
+      if held == value { return "\"${\(name)?}\"" }
+      if held == value + "\n".utf8, value.last != UInt8(ascii: "\n") { return "\"$(printf %s \"${\(name)?}\")\"" }
+    }
+    return nil
   }
 }
 

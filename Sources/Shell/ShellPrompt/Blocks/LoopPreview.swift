@@ -56,8 +56,9 @@ package struct LoopPreview {
         ["sleep", "repeat"].contains(command.name)
         || command.flags.contains { $0.name == "within" && layer.flags.isGiven($0) }
       let effects = isStored ? layer.effects.subtracting(.runsPrograms) : layer.effects
-      // A "no" can't take back what a program has done, such as changing a password. Before `| put`, it is a filter.
-      let mayAct = !layer.context.feedsPut && !layer.externalPrograms.allSatisfy(\.onlyComputes)
+      // A "no" can't take back what a program has done, such as changing a password.
+      let isFilter = layer.context.feedsPut && !command.runsSystemLine
+      let mayAct = !isFilter && !layer.externalPrograms.allSatisfy(\.onlyComputes)
       guard !isExcluded, !mayAct, !hasCondition, !showsRevision, !waits, Self.groups.contains(command.group),
         effects.isSubset(of: Self.effects),
         isStored || layer.externalPrograms.isEmpty, !layer.allEffects.contains(.writesFiles)

@@ -98,6 +98,12 @@ package struct BlockReader {
             remedy: "to negate, add a space after the !; to run a program, omit the !", at: first)
         }
         return try statement(in: text.bytes[...], at: text, of: line)
+      } else if first.isKeyword("!"), words.startIndex > 0, case .separator? = pieces.last,
+        words.dropFirst().first?.bytes.first.map(RequestLine.isBlank) == true
+      {
+        throw .badArguments(
+          "after another command, a ! with a space could negate a command or run a program",
+          remedy: "to negate, write `if ! COMMAND; then …; fi`; to run a program, remove the space", at: first)
       } else if let rest = try readCommand(&words, of: line) {
         return rest
       } else if case .command = pieces.last {

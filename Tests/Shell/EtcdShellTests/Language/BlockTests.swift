@@ -196,6 +196,7 @@ struct BlockTests {
     ("l='a? b'\nfor k in $l; do put $k 1; done", "remedy: for a program's lines"),
     ("!echo null | each v put /a $v", "output is null"), ("!echo null | each k put /t/$k 1", "output is null"),
     ("v=$(get /doc | sed s/.*/null/)\nput /a $v", "output is null"), ("repeat 3 1s", "needs a command"),
+    ("get /a > /dev/null && ! true\ndel /a", "could negate"),
     ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
   ])
   func doubtfulValue(lines: String, refusal: String) async throws {
@@ -207,6 +208,8 @@ struct BlockTests {
     let head = "put /e $'p\\n'\ne=$(get /e)\n"
     let used = try await ScriptCase(head + "put /c $e\nput /d/$e/x \"<$(get /e)>\"\nset /e 1 --swap-with-value=$e")
     #expect(used.changes == ["/c=p\n", "/d/p/x=<p>", "/e=1"], "\(used)")
+    let exact = try await ScriptCase(head + "assert value(/e)=$e\nput /e $'a\\nb\\n'\nput /e \"$(get /e)c\"")
+    #expect(exact.changes == ["/e=a\nb\nc"], "\(exact)")
     let asName = try await ScriptCase(head + "put $e 1")
     #expect(asName.errors.contains("ends in a newline") && asName.changes == ["/e=p\n"], "\(asName)")
   }
@@ -224,6 +227,8 @@ struct BlockTests {
     try #require(result.changes.count == 2, "\(result)")
     #expect(result.changes[0].hasPrefix("/x=a:hunter 2:") && result.changes[0].contains("printf"), "\(result)")
     #expect(result.changes[0].ranges(of: "hunter").count == 1 && result.changes[1] == "/y=hunter 2", "\(result)")
+    let line = try await ScriptCase("put /token $'tok1\\n'\ntoken=$(get /token)\nput /x $(T=a$token. printenv T)")
+    #expect(line.changes.contains("/x=atok1."), "\(line)")
     let nested = try await ScriptCase("put /password hunter2\nx=$(P=$(get /password) printenv P)")
     #expect(nested.errors.contains("process list"), "\(nested)")
   }
@@ -237,6 +242,7 @@ struct BlockTests {
     let locked = try await preview(
       "until put /l 1 --if-absent; do sleep 1; done\nuntil v=$(get /l); do sleep 1; done\nput /c $v")
     #expect(locked.status == 0 && locked.errors.contains("create 2 keys"), "\(locked)")
+    #expect(try await preview("until v=$(get /none); do sleep 1; done\nput /c 1").status == 0)
     let piped = "if get /a | grep -q o; then put /c 1; fi"
     #expect(try await preview(piped, runsPipes: true).errors.contains("create 1 key"))
     try await preview(piped).expectRefusal("cannot know")
