@@ -143,8 +143,7 @@ package struct BlockRun<Host: BlockHost> {
   private mutating func run(_ body: Block, while condition: Block, at word: Word) async throws {
     let header = Statement(words: [word], line: word.line)
     let isDryRun = session.settings.writes.isDryRun
-    let isSkippable = isDryRun && body.waits && body.parts.allSatisfy(\.isPartOfWait)
-    if isSkippable, !condition.steps.contains(where: hasResult) {
+    if isDryRun, body.waits, body.parts.allSatisfy(\.isPartOfWait), !condition.steps.contains(where: hasResult) {
       try host.reach(header)
       return heldWrites.skipWaitingLoop()
     }
@@ -155,10 +154,6 @@ package struct BlockRun<Host: BlockHost> {
       while true {
         let skippedCount = run.session.script.skippedSteps.count
         guard case .yes = try await run.run(condition) else { return }
-        if isSkippable {
-          try run.host.reach(header)
-          return run.heldWrites.skipWaitingLoop()
-        }
         if !waitsInVain, case .leaveLoop = try await run.run(body) { return }
         if waitsInVain || run.session.script.skippedSteps.count > skippedCount {
           throw run.host.stop(at: run.heldWrites.unknownCourse("when the loop ends", at: word), in: header)

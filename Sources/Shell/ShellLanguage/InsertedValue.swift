@@ -10,7 +10,7 @@ package struct InsertedValue: Sendable {
     /// An empty variable has had a part in the name, which no longer shows the gap: `${path%/}` has removed the slash
     /// before it, or it has widened a listing.
     case lostSegment
-    /// `$(…)` has kept the newline after a stored value of one line, which Bash would drop.
+    /// `$(…)` has kept a stored value's final newline, which Bash would drop.
     case finalNewline
     /// The text of a listing, whose directories end in a slash.
     case listing

@@ -71,18 +71,18 @@ extension Word {
     unboxedMarks = marks
   }
 
-  /// A value that is the whole argument stays exact, so that it can be copied or compared. As a part, it is as in Bash.
+  /// A value that is the whole argument stays exact, so that it can be copied or compared. So does a document.
   private func droppingFinalNewline(of insertion: Insertion) -> Insertion {
+    let newline = UInt8(ascii: "\n")
+    let text = Array(insertion.value.bytes.prefix { $0 != newline })
+    let isOneLine = insertion.value.bytes.dropFirst(text.count).allSatisfy { $0 == newline }
     // As in `value(/k)=$old`.
-    let before = bytes[..<insertion.place.lowerBound]
-    let sign = before.reversed().prefix(while: " =!<>\"".utf8.contains)
-    let isCompared = sign.contains(where: "=<>".utf8.contains) && before.dropLast(sign.count).last == UInt8(ascii: ")")
-    guard insertion.value.flaw == .finalNewline, insertion.value.bytes.last == UInt8(ascii: "\n"),
-      insertion.place != bytes.indices, !looksLikeFlag, !isCompared
-    else {
-      return insertion
-    }
-    let text = Array(insertion.value.bytes.dropLast())
+    let isCompared =
+      ["value(", "val("].contains { bytes.starts(with: $0.utf8) }
+      && bytes[..<insertion.place.lowerBound].last.map(" =<>\"".utf8.contains) == true
+      && bytes[insertion.place.upperBound...].allSatisfy { $0 == UInt8(ascii: "\"") }
+    let isArgument = insertion.place == bytes.indices || looksLikeFlag || isCompared
+    guard insertion.value.flaw == .finalNewline, isOneLine, !isArgument else { return insertion }
     let value = InsertedValue(text, trace: insertion.value.trace?.part(text))
     return Insertion(value, of: insertion.name, at: insertion.place)
   }

@@ -58,8 +58,9 @@ extension Invocation {
       var line = rest.prefix { $0 != UInt8(ascii: "\n") }
       rest = rest.dropFirst(line.count + 1)
       number += 1
-      // A filter such as `cut` may leave a space before a name.
-      let isAsListed = isExact && (names[Array(line)] != nil || rows.contains(line))
+      // A filter such as `cut` may leave a space before a name. A line of several words is a table's row.
+      let isAsListed =
+        isExact && (names[Array(line)] != nil || rows.contains(line) || line.trimmed.contains(UInt8(ascii: " ")))
       if !isAsListed { line = try item(inLine: line, number) }
       if line.isEmpty { continue }
       try meter.add(bytes: line.count + ItemList.overhead)

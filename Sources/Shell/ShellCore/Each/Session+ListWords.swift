@@ -43,7 +43,7 @@ extension Session {
         remedy: "put the listing into the loop, as in `for NAME in $(LISTING)`", at: typed)
     }
     let isListing = value.flaw == .listing
-    let mayBeSecret = !word.valueParts.isEmpty && !isListing && !word.hasListedName(at: 0)
+    let mayBeSecret = !word.valueParts.isEmpty && !word.hasListedName(at: 0)
     var whole = Item(bytes: value.bytes, kind: value.item, trace: value.trace, line: mayBeSecret ? 1 : nil)
     whole.gaps = value.gaps
     whole.flaw = value.flaw

@@ -59,15 +59,14 @@ struct Capture {
     }
     var value = InsertedValue(bytes, trace: trace.result(bytes))
     if let source = command.words.last, source.bytes == bytes { value.takeFacts(from: source) }
-    if isForShell, bytes.firstIndex(of: UInt8(ascii: "\n")) == bytes.count - 1, value.flaw == nil {
+    if isForShell, bytes.last == UInt8(ascii: "\n"), value.flaw == nil {
       value.flaw = .finalNewline
     }
     let layers = command.layers
-    if let listing = layers.first(where: { $0.command.listsItems?($0.flags) == true }),
-      layers.allSatisfy({ $0.loop == nil })
-    {
+    if let listing = layers.first(where: { $0.command.listsItems?($0.flags) == true }) {
       value.flaw = flaw(of: listing)
-      if !bytes.contains(where: " \t\n".utf8.contains) { value.item = ItemKind(ofDirectoryInText: bytes) }
+      let isOneName = layers.allSatisfy { $0.loop == nil } && !bytes.contains(where: " \t\n".utf8.contains)
+      if isOneName { value.item = ItemKind(ofDirectoryInText: bytes) }
     }
     if bytes.trimmed.elementsEqual("null".utf8), runsPrograms {
       value.flaw = .null

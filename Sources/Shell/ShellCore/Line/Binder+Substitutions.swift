@@ -123,13 +123,14 @@ extension Binder {
     return (text + quoted(position..<word.bytes.count), !secrets.isEmpty)
   }
 
-  /// The system shell's text for the value of one of these variables, or of etch's own. Nil if none holds the value.
+  /// The system shell's text for the value of one of these variables. Nil if none holds the value.
   private func reference(to value: [UInt8], among names: [String]) -> String? {
-    guard let variables = expander?.variables else { return nil }
-    for name in names + variables.values.keys.sorted() {
-      let held = variables.valueForPrograms(name)
+    for name in names {
+      guard let held = expander?.variables.valueForPrograms(name), held.starts(with: value) else { continue }
       if held == value { return "\"${\(name)?}\"" }
-      if held == value + "\n".utf8, value.last != UInt8(ascii: "\n") { return "\"$(printf %s \"${\(name)?}\")\"" }
+      if held.dropFirst(value.count).allSatisfy({ $0 == UInt8(ascii: "\n") }), value.last != UInt8(ascii: "\n") {
+        return "\"$(printf %s \"${\(name)?}\")\""  // Drops the final newlines.
+      }
     }
     return nil
   }

@@ -182,7 +182,9 @@ struct BlockTests {
     #expect(try await ScriptCase("t=$(ls /t | sed 1q)\nput $t/y 3").changes == ["/t/a/y=3"])
     #expect(try await ScriptCase("l=$(keys /t/)\nput /l $l\nfor k in $l; do del $k; done").changes.count == 3)
     try await ScriptCase("l=$(ls /t)\nfor t in $l; do [ $t = /t/a ] || rm -r $t; done").expectRefusal("ends in /")
-    try await ScriptCase("l=$(ls /t --exclude b)" + loop).expectRefusal("put the listing into the loop")
+    for listing in ["ls /t --exclude b", "ls /t --exclude b | each d echo $d"] {
+      try await ScriptCase("l=$(\(listing))" + loop).expectRefusal("put the listing into the loop")
+    }
     try await ScriptCase("e=\nl=$(ls /t | grep \"$e\")" + loop).expectRefusal("put the listing into the loop")
     try await ScriptCase("e=\nl=$(ls /t/$e)\nfor t in $l; do rm -r /t/$(basename $t); done").expectRefusal("empty")
     let inner = "put /t/a/s 1\nfor t in $(ls /t --exclude s); do l=$(keys $t); for k in $l; do del $k; done; done"
@@ -210,6 +212,9 @@ struct BlockTests {
     #expect(used.changes == ["/c=p\n", "/d/p/x=<p>", "/e=1"], "\(used)")
     let exact = try await ScriptCase(head + "assert value(/e)=$e\nput /e $'a\\nb\\n'\nput /e \"$(get /e)c\"")
     #expect(exact.changes == ["/e=a\nb\nc"], "\(exact)")
+    let text = try await ScriptCase(
+      head + "put /e \"f(x) = $e\"\nassert \"value(/e) != $e\"\nput /c $e-x\nassert value(/c)=$e-x")
+    #expect(text.status == 0 && text.changes == ["/c=p-x", "/e=f(x) = p"], "\(text)")
     let asName = try await ScriptCase(head + "put $e 1")
     #expect(asName.errors.contains("ends in a newline") && asName.changes == ["/e=p\n"], "\(asName)")
   }
@@ -242,7 +247,7 @@ struct BlockTests {
     let locked = try await preview(
       "until put /l 1 --if-absent; do sleep 1; done\nuntil v=$(get /l); do sleep 1; done\nput /c $v")
     #expect(locked.status == 0 && locked.errors.contains("create 2 keys"), "\(locked)")
-    #expect(try await preview("until v=$(get /none); do sleep 1; done\nput /c 1").status == 0)
+    try await preview("until v=$(get /none); do sleep 1; done\nput /a $v").expectRefusal("when the loop ends")
     let piped = "if get /a | grep -q o; then put /c 1; fi"
     #expect(try await preview(piped, runsPipes: true).errors.contains("create 1 key"))
     try await preview(piped).expectRefusal("cannot know")
