@@ -76,15 +76,19 @@ extension Word {
     let newline = UInt8(ascii: "\n")
     let text = Array(insertion.value.bytes.prefix { $0 != newline })
     let isOneLine = insertion.value.bytes.dropFirst(text.count).allSatisfy { $0 == newline }
-    // As in `value(/k)=$old`.
-    let isCompared =
-      ["value(", "val("].contains { bytes.starts(with: $0.utf8) }
-      && bytes[..<insertion.place.lowerBound].last.map(" =<>\"".utf8.contains) == true
-      && bytes[insertion.place.upperBound...].allSatisfy { $0 == UInt8(ascii: "\"") }
-    let isArgument = insertion.place == bytes.indices || looksLikeFlag || isCompared
+    let isArgument = insertion.place == bytes.indices || looksLikeFlag || isOperandOfComparison(insertion.place)
     guard insertion.value.flaw == .finalNewline, isOneLine, !isArgument else { return insertion }
     let value = InsertedValue(text, trace: insertion.value.trace?.part(text))
     return Insertion(value, of: insertion.name, at: insertion.place)
+  }
+
+  /// True for the `$old` in `value(/k)=$old`, and in a word such as `!=$old`.
+  private func isOperandOfComparison(_ place: Range<Int>) -> Bool {
+    let signs = bytes[..<place.lowerBound].reversed().prefix(while: " =!<>\"'".utf8.contains)
+    let head = bytes[..<(place.lowerBound - signs.count)]
+    let followsValue = head.last == UInt8(ascii: ")") && ["value(", "val("].contains { head.starts(with: $0.utf8) }
+    return (followsValue || head.isEmpty) && signs.contains(where: "=<>".utf8.contains)
+      && bytes[place.upperBound...].allSatisfy("\"'".utf8.contains)
   }
 
   private static let slash = UInt8(ascii: "/")

@@ -60,7 +60,8 @@ extension Invocation {
       number += 1
       // A filter such as `cut` may leave a space before a name. A line of several words is a table's row.
       let isAsListed =
-        isExact && (names[Array(line)] != nil || rows.contains(line) || line.trimmed.contains(UInt8(ascii: " ")))
+        isExact
+        && (names[Array(line)] != nil || rows.contains(line) || line.trimmed.contains(where: " \t".utf8.contains))
       if !isAsListed { line = try item(inLine: line, number) }
       if line.isEmpty { continue }
       try meter.add(bytes: line.count + ItemList.overhead)

@@ -215,6 +215,8 @@ struct BlockTests {
     let text = try await ScriptCase(
       head + "put /e \"f(x) = $e\"\nassert \"value(/e) != $e\"\nput /c $e-x\nassert value(/c)=$e-x")
     #expect(text.status == 0 && text.changes == ["/c=p-x", "/e=f(x) = p"], "\(text)")
+    let ending = try await ScriptCase(head + "assert value(/e) =$e\nput /c \"a $e\"\nassert \"value(/c) = a $e\"")
+    #expect(ending.status == 0, "\(ending)")
     let asName = try await ScriptCase(head + "put $e 1")
     #expect(asName.errors.contains("ends in a newline") && asName.changes == ["/e=p\n"], "\(asName)")
   }
