@@ -56,7 +56,7 @@ package struct LoopPreview {
         ["sleep", "repeat"].contains(command.name)
         || command.flags.contains { $0.name == "within" && layer.flags.isGiven($0) }
       let effects = isStored ? layer.effects.subtracting(.runsPrograms) : layer.effects
-      // A "no" can't take back what a program has done, such as changing a password.
+      // A "no" can't undo what a program has done, such as changing a password.
       let isFilter = layer.context.feedsPut && !command.runsSystemLine
       let mayAct = !isFilter && !layer.externalPrograms.allSatisfy(\.onlyComputes)
       guard !isExcluded, !mayAct, !hasCondition, !showsRevision, !waits, Self.groups.contains(command.group),
