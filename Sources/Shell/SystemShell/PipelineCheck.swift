@@ -17,6 +17,8 @@ package struct PipelineCheck: Sendable {
 
   /// The shell functions that the rewritten line calls. Each pipe has a file, which is empty once its reader is done.
   ///
+  /// - `etch_stop STATUS` ends the line, but only after a running pipeline. Bash runs a trap even between starting two
+  ///   stages, so the later ones would run only by chance.
   /// - `etch_begin FILE…` fills the files of a pipeline. If it can't, as on a full disk, the check is "blind".
   /// - `etch_resume` gives a stage the `$?` and `set -e` that it would have had.
   /// - `etch_note OUTPUT STATUS` records a predicate's status in OUTPUT.answer, and keeps `$?`.
@@ -29,10 +31,12 @@ package struct PipelineCheck: Sendable {
   ///   that is no answer sends SIGUSR2, for a status on which etch doesn't branch.
   /// - `etch_finish STATUS FILE…` gives the pipeline a status that shows the failure to `&&`, `||` and `if`.
   private static let functions = """
-    trap 'exit 1' USR1; trap 'exit 126' USR2; \
-    etch_begin() { etch_last=$? etch_options=$- etch_blind=; \
+    etch_busy= etch_exit=; etch_stop() { [ -n "$etch_busy" ] || exit "$1"; etch_exit=${etch_exit:-$1}; }; \
+    trap 'etch_stop 1' USR1; trap 'etch_stop 126' USR2; \
+    etch_begin() { etch_last=$? etch_options=$- etch_blind= etch_busy=1; set +e; \
     for etch_file do echo 2>/dev/null >>"$etch_file" || etch_blind=1; done; }; \
-    etch_resume() { case $etch_options in *e*) set -e;; esac; return "$etch_last"; }; \
+    etch_errexit() { case $etch_options in *e*) set -e;; esac; }; \
+    etch_resume() { etch_busy= etch_exit=; etch_errexit; return "$etch_last"; }; \
     etch_call() { shift; "$@"; }; \
     etch_note() { set -- "$1" "$2" "$?"; echo "$2" 2>/dev/null >|"$1.answer" || :; return "$3"; }; \
     etch_ask() { etch_call "$@" && etch_note "$1" 0 || etch_note "$1" "$?"; }; \
@@ -49,7 +53,8 @@ package struct PipelineCheck: Sendable {
     etch_signal=USR1; if etch_in condition "$4" && { [ "$1" -gt 125 ] || { [ "$1" != 1 ] && etch_in strict "$4"; }; }; \
     then etch_signal=USR2; fi; kill -"$etch_signal" "$$"; }; fi; \
     [ -z "$2" ] || true 2>/dev/null >|"$2"; return "$1"; }; \
-    etch_finish() { etch_status=$1; shift; for etch_file do if [ -s "$etch_file.failed" ]; then \
+    etch_finish() { etch_status=$1 etch_busy=; shift; [ -z "$etch_exit" ] || exit "$etch_exit"; etch_errexit; \
+    for etch_file do if [ -s "$etch_file.failed" ]; then \
     true >|"$etch_file.failed"; [ "$etch_status" != 0 ] || etch_status=1; fi; done; return "$etch_status"; };
     """
 
@@ -154,7 +159,7 @@ package struct PipelineCheck: Sendable {
           "}; etch_finish \"$?\" \(pipes); }"
         }
       let begin = index == 0 ? " { etch_begin \(pipes);" : ""
-      insertions[stage.range.lowerBound] = begin + " { set +e; ( etch_resume && :; "
+      insertions[stage.range.lowerBound] = begin + " { ( etch_resume && :; "
       insertions[stage.range.upperBound] = " ); etch_end \"$?\" \(arguments); \(end) "
     }
   }
