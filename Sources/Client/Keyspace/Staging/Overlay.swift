@@ -33,6 +33,8 @@ struct Overlay: Sendable {
   private(set) var writtenSize = 0
   /// An estimate of the memory for the writes, and for the keys that were read to be deleted or compared.
   private var memorySize = 0
+  /// Measured when the writes first grow large, because a loop's list may have taken much of the memory.
+  private var memoryLimit: SizeLimit?
 
   init(on base: any Etcd) async throws(EtcdError) {
     self.base = base
@@ -233,11 +235,14 @@ struct Overlay: Sendable {
   /// Estimates the memory for one pair.
   private static func memorySize(of byteCount: Int) -> Int { copiesOfValue * byteCount + 1500 }
 
-  private func checkMemory() throws(EtcdError) {
-    guard memorySize > SizeLimit.store.bytes else { return }
+  private mutating func checkMemory() throws(EtcdError) {
+    guard memorySize > SizeLimit.small.bytes else { return }
+    let limit = memoryLimit ?? .remaining()
+    memoryLimit = limit
+    guard memorySize > limit.bytes else { return }
     throw EtcdError(
       .resourceExhausted, "the writes are too large to hold in memory",
-      cause: "the limit is \(SizeLimit.store), based on the memory available to etch",
+      cause: "the limit is \(limit), based on the memory available to etch",
       remedy: "split the script or its input into smaller parts")
   }
 
