@@ -10,8 +10,8 @@ package struct InsertedValue: Sendable {
     /// An empty variable has had a part in the name, which no longer shows the gap: `${path%/}` has removed the slash
     /// before it, or it has widened a listing.
     case lostSegment
-    /// `$(…)` has kept a stored value's final newline, which Bash would drop.
-    case finalNewline
+    /// The value has several lines, or `$(…)` has kept a stored value's final newline, which Bash would drop.
+    case newline
     /// The text of a listing, whose directories end in a slash.
     case listing
     /// The same, of a listing that needs guards which only a loop's own list has, as for `--exclude`.

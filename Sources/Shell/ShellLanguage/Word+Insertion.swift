@@ -29,8 +29,8 @@ extension Word {
     var result: [UInt8] = []
     result.reserveCapacity(2 * bytes.count)
     var position = 0
-    let hasFinalNewline = insertions.contains { $0.value.flaw == .finalNewline }
-    for insertion in hasFinalNewline ? insertions.map(droppingFinalNewline) : insertions {
+    let hasNewline = insertions.contains { $0.value.flaw == .newline }
+    for insertion in hasNewline ? insertions.map(droppingFinalNewline) : insertions {
       let value = insertion.value
       let before = bytes[position..<insertion.place.lowerBound]
       position = insertion.place.upperBound
@@ -77,7 +77,7 @@ extension Word {
     let text = Array(insertion.value.bytes.prefix { $0 != newline })
     let isOneLine = insertion.value.bytes.dropFirst(text.count).allSatisfy { $0 == newline }
     let isArgument = insertion.place == bytes.indices || looksLikeFlag || isOperandOfComparison(insertion.place)
-    guard insertion.value.flaw == .finalNewline, isOneLine, !isArgument else { return insertion }
+    guard insertion.value.flaw == .newline, isOneLine, !isArgument else { return insertion }
     let value = InsertedValue(text, trace: insertion.value.trace?.part(text))
     return Insertion(value, of: insertion.name, at: insertion.place)
   }

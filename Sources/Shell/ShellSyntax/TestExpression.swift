@@ -27,7 +27,8 @@ package struct TestExpression {
   package init(_ arguments: ArraySlice<Word>, isBracketed: Bool, after name: Word?) throws(ShellError) {
     var words = arguments
     if isBracketed, words.popLast()?.typedOperator != "]" {
-      throw .badArguments("the [ is never closed", remedy: "end the test with a space and ]", at: name)
+      throw .badArguments(
+        "the [ is never closed", remedy: "end each test with a space and ], as in [ A ] || [ B ]", at: name)
     }
     func comparison(in words: ArraySlice<Word>) -> Comparison? {
       words.count == 3 ? words[words.startIndex + 1].typedOperator.flatMap(Comparison.init) : nil

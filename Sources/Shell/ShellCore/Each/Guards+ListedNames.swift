@@ -12,8 +12,8 @@ extension Guards {
       guard parameter.isKey || parameter.kind == .directory else { continue }
       if word.itemParts.contains(where: { $0.kind == .row }) {
         throw .badArguments(
-          "the item is a whole line of the listing, and not a name",
-          remedy: "pipe the listing directly to `each`, or pick the name with a filter such as awk or jq", at: word)
+          "the item is a whole row, and not a name",
+          remedy: "pick the name with a filter such as cut, awk or jq, or pipe a listing directly to `each`", at: word)
       }
       for part in word.itemParts where part.kind.isFullName {
         guard word.bytes[..<part.range.lowerBound].last == slash, word.bytes[part.range].first == slash else {

@@ -9,12 +9,13 @@ extension Invocation {
   /// the loop.
   mutating func spareExcludedKeys(of loop: RunningLoop) async throws {
     guard loop.hasExclusions, command.effects.contains(.writesKeys) || selectsForWrite || ValueTrace.current != nil,
-      let first = command.parameters.first, first.isKey || first.kind == .directory,
+      let start = command.parameters.firstIndex(where: { $0.isKey || $0.kind == .directory }),
       command.flags.contains(where: { $0.name == Scope.exclusions.flag.name })
     else { return }
-    let hasScope = flags[Scope.prefix] || flags[Scope.directory] || first.isPrefix
+    let first = command.parameters[start]
+    let hasScope = flags[Scope.prefix] || flags[Scope.directory] || first.isPrefix || first.kind == .directory
     let followsCD = hasRelativeName && loop.hasChangedDirectory
-    for index in 0..<(command.takesSeveralNames ? max(1, words.count) : 1) {
+    for index in start..<(command.takesSeveralNames ? max(start + 1, words.count) : start + 1) {
       let hasVariable = words.dropFirst(index).first?.valueParts.isEmpty == false
       guard hasScope || isPattern(at: index), hasVariable || followsCD else { continue }
       loopExclusions[index] = try await inheritedPatterns(at: index, from: loop.exclusions)

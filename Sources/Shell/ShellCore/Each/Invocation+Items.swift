@@ -69,7 +69,8 @@ extension Invocation {
       if let kind = names[bytes] {  // A name that a filter such as `grep` has passed on is still that key.
         items.append(Item(bytes: bytes, kind: kind, trace: trace.part(bytes)))
       } else if !listing.headings.contains(line) {
-        var item = Item(bytes: bytes, kind: rows.contains(line) ? .row : .text, trace: trace.part(bytes), line: number)
+        let isRow = rows.contains(line) || line.contains(UInt8(ascii: "\t"))
+        var item = Item(bytes: bytes, kind: isRow ? .row : .text, trace: trace.part(bytes), line: number)
         if bytes.elementsEqual("null".utf8) {
           item.flaw = .null
           item.trace = nil  // It is no secret, and the error must be able to name it.

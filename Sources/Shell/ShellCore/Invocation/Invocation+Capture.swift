@@ -59,12 +59,16 @@ struct Capture {
     }
     var value = InsertedValue(bytes, trace: trace.result(bytes))
     if let source = command.words.last, source.bytes == bytes { value.takeFacts(from: source) }
-    if isForShell, bytes.last == UInt8(ascii: "\n"), value.flaw == nil {
-      value.flaw = .finalNewline
+    let newline = UInt8(ascii: "\n")
+    if (isForShell && bytes.last == newline) || bytes.trimmed.contains(newline), value.flaw == nil {
+      value.flaw = .newline
     }
     let layers = command.layers
-    if let listing = layers.first(where: { $0.command.listsItems?($0.flags) == true }) {
-      value.flaw = flaw(of: listing)
+    let listings = (layers + layers.flatMap { $0.loop?.sample.layers ?? [] }).filter {
+      $0.command.listsItems?($0.flags) == true
+    }
+    if !listings.isEmpty {
+      value.flaw = listings.map(flaw).first { $0 != .listing } ?? .listing
       let isOneName = layers.allSatisfy { $0.loop == nil } && !bytes.contains(where: " \t\n".utf8.contains)
       if isOneName { value.item = ItemKind(ofDirectoryInText: bytes) }
     }

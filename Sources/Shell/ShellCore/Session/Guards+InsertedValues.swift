@@ -16,7 +16,10 @@ extension Guards {
       if mayWrite, let flaw = word.flaw {
         let isNullValue = flaw == .null && parameter.kind == .value && word.bytes.trimmed.elementsEqual("null".utf8)
         if (isName && flaw.preventsWrite) || isNullValue { throw word.errorForFlaw }
-        if isName, flaw == .finalNewline, word.bytes.last == UInt8(ascii: "\n") {
+        if isName, word.bytes.trimmed.contains(UInt8(ascii: "\n")), word.quotedSource?.first != UInt8(ascii: "\"") {
+          throw word.errorForSeveralLines(in: parsed.command)
+        }
+        if isName, flaw == .newline, word.bytes.last == UInt8(ascii: "\n") {
           throw .badArguments(
             "this name ends in a newline, which the stored value has",
             remedy: "to drop the newline, write $(get KEY | cat)", at: word)
@@ -32,15 +35,18 @@ extension Guards {
       guard word.quotedSource?.starts(with: "$(".utf8) == true, word.bytes.contains(UInt8(ascii: "\n")) else {
         continue
       }
-      throw .badArguments(
-        "the output of $(…) has several lines, but would be one name",
-        remedy: "write `LIST | each k \(parsed.command.name) $k`; for a name with a line break, add double quotes",
-        at: word)
+      throw word.errorForSeveralLines(in: parsed.command)
     }
   }
 }
 
 extension Word {
+  fileprivate func errorForSeveralLines(in command: Command) -> ShellError {
+    .badArguments(
+      "the value has several lines, but would be one name",
+      remedy: "write `LIST | each k \(command.name) $k`; for a name with a line break, add double quotes", at: self)
+  }
+
   var errorForFlaw: ShellError {
     guard flaw == .null else {
       return .badArguments(

@@ -15,9 +15,7 @@ extension TextRule {
       return .badArguments("\(name) has a meaning in Bash that etch lacks", remedy: "choose another name", at: value)
     }
     if (command.words[0].quotedSource ?? command.words[0].bytes).starts(with: "\(name)=(".utf8) {
-      return .badArguments(
-        "etch has no arrays",
-        remedy: "write LIST='a b c', and loop with `for NAME in $LIST`; \(ShellError.adviceToQuote)", at: value)
+      return .arrays(at: value)
     }
     if let extra = command.words.dropFirst().first ?? command.redirections.firstOperator {
       return .badArguments(

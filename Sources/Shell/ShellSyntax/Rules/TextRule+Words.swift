@@ -94,8 +94,15 @@ extension ShellError {
       remedy: "give a script its arguments with `-v NAME=VALUE`; \(adviceToQuote)", at: word)
   }
 
-  static func variableModifier(in word: Word) -> ShellError {
+  static func arrays(at word: Word) -> ShellError {
     .badArguments(
+      "etch has no arrays", remedy: "write LIST='a b c', and loop with `for NAME in $LIST`; \(adviceToQuote)", at: word)
+  }
+
+  static func variableModifier(in word: Word) -> ShellError {
+    // The system shell wouldn't have the array either.
+    if word.text.contains(/\$\{[#!]?\w+\[/) { return .arrays(at: word) }
+    return .badArguments(
       "${…} supports only the modifiers :- - :? # ## % and %%",
       remedy: "let the system shell evaluate it, as in `x=$(!echo \"${NAME^^}\")`; \(adviceToQuote)", at: word)
   }

@@ -104,7 +104,7 @@ struct LoopMistakeTests {
     ("ls /t | each t export $t %/f", "replaced for /t/b/", "ls /t | each t export $t", plans),
     ("keys /t/ | each k get $k | grep paid", "grep TEXT DIR", "keys /t/ | each k get $k | grep paid || true", plans),
     (
-      "ls -l /t/a | sort | each k del $k", "whole line", "ls -l /t/a | sed 's/.* //' | each k del $k",
+      "ls -l /t/a | sort | each k del $k", "whole row", "ls -l /t/a | sed 's/.* //' | each k del $k",
       "/t/b/plan=paid"
     ),
     (
