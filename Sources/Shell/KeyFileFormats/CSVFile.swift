@@ -31,6 +31,13 @@ struct CSVFile {
       }
       return nil
     }
+
+    /// True if the line has text in the columns of the key and the value, as after sorting a whole file.
+    func fits(_ line: ArraySlice<UInt8>) -> Bool {
+      var file = CSVFile(rest: line, delimiter: delimiter)
+      guard let cells = file.row(), cells.count > max(key, value) else { return false }
+      return !cells[key].bytes.trimmed.isEmpty && !cells[value].bytes.trimmed.isEmpty
+    }
   }
 
   private var rest: ArraySlice<UInt8>
@@ -61,6 +68,12 @@ struct CSVFile {
       let hasText = line.contains { $0 > Self.space && $0 != header.delimiter }
       // Excel's `sep=;` line and PowerShell's `#TYPE` line are not titles, and need no warning.
       return hasText && !line.starts(with: "sep=".utf8) && !line.starts(with: "#TYPE ".utf8)
+    }
+    if let row = lines[..<start].firstIndex(where: { isTitle($0) && header.fits($0) }) {
+      throw text.flaw(
+        "has a key and a value above the header",
+        remedy: "move the header to the top; if this line is a title, remove it",
+        line: row + 1)
     }
     if let title = lines[..<start].firstIndex(where: isTitle) {
       try text.warn("is above the header and is ignored", kind: "title", line: title + 1)

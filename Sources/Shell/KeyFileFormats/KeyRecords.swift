@@ -53,7 +53,7 @@ struct KeyRecords {
       guard let members = item.members, members.count > 2 else { return false }
       let names = members.map { $0.name.lowercased() }
       return names.contains("key") && names.contains("value")
-        && names.contains { $0.hasSuffix("revision") || $0.hasSuffix("index") }
+        && names.contains { $0.hasSuffix("revision") || $0.wholeMatch(of: /(create|modif).*index/) != nil }
     }
     for member in map.members ?? [] {
       if member.value.items?.contains(where: isStoredKey) == true { return [member] }
@@ -158,6 +158,12 @@ struct KeyRecords {
   {
     let line = record.place?.line
     for member in record.members ?? [] where !Self.fields.contains(member.key) {
+      // These would change the value, or make the key expire.
+      if ["ttl", "lease", "encoding"].contains(member.name.lowercased()) {
+        throw text.flaw(
+          "has the field \(member.name), which etch does not read",
+          remedy: "remove the field, or use one that etch reads: lease, key_base64 or value_base64", line: line)
+      }
       try text.warn(
         "has the unknown field \(Quoting.shown(member.key)), which is ignored", kind: member.name, line: line)
     }

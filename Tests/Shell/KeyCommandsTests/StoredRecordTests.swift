@@ -22,9 +22,8 @@ struct StoredRecordTests {
     ])
   func sameKey(setting: String, lines: String) async throws {
     let (outcome, isWritten) = try await run(lines, with: setting)
-    let isRefused = setting != "output yaml"  // That record looks like any other document.
     #expect(outcome.errors.contains("whole record"), "\(outcome)")
-    #expect(outcome.status == (isRefused ? 128 : 0) && isWritten != isRefused, "\(outcome)")
+    #expect(outcome.status == 128 && !isWritten, "\(outcome)")
   }
 
   @Test(

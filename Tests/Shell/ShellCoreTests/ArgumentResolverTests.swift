@@ -58,7 +58,8 @@ struct ArgumentResolverTests {
       ("rm --prefix /app/", "/app=0 /apple=1"), ("cp /app/a@2 /n", Aftermath.untouched),
       ("del -r --prefix /app", Aftermath.untouched),
       ("revert /app/a@2 3", Aftermath.untouched), ("lock --ttl 30s /l true", Aftermath.untouched),
-      ("let k = echo /app/a@2\nrevert $k", "/app=0 /app/a=1 /app/b=1 /apple=1"),
+      ("let k = echo /app/a@2\nrevert $k", Aftermath.untouched),
+      ("k=/app/a\nr=2\nrevert $k@$r", "/app=0 /app/a=1 /app/b=1 /apple=1"),
       ("let k = echo /app/a@2\nput $k x\nput $k y\nrevert $k", "/app=0 /app/a=2 /app/a@2=x /app/b=1 /apple=1"),
     ])
   func keys(lines: String, keys: String) async throws { #expect(try await Aftermath(lines).keys == keys) }

@@ -136,11 +136,9 @@ struct RunbookTests {
     #expect(output.status != 0 && output.text == "OK\n/a\n", "\(output)")
   }
 
-  @Test(
-    "A redirection that may differ from Bash's gets a note",
-    arguments: ["etcdctl get /a > f && cd /", "etch get /a > f"])
-  func doubtfulRedirection(line: String) async throws {
-    let output = try await run("put /a 1\n\(line)", as: "job --warnings-as-errors -f seed.sh")
+  @Test("A redirection that may differ from Bash's gets a note")
+  func doubtfulRedirection() async throws {
+    let output = try await run("put /a 1\netch get /a > f", as: "job --warnings-as-errors -f seed.sh")
     #expect(output.status == 0 && output.errorText.hasPrefix("note: seed.sh:2:"), "\(output)")
   }
 

@@ -35,6 +35,9 @@ import Testing
     let backup = folder.file("backup.db")
     let saved = try await etcd.etch("snapshot", "save", backup)
     #expect(saved.status == 0 && saved.errorText.contains("CORRUPT alarm") == (alarm == .corrupt), "\(saved)")
+    _ = try await etch("--nodes", "1", "-c", "put a 1", "-c", "snapshot save \(folder.file("earlier.db"))")
+    let replaced = try await etcd.etch("snapshot", "save", folder.file("earlier.db"))
+    #expect(replaced.errorText.contains("choose another file name") == (alarm == .corrupt), "\(replaced)")
     for (directory, flags) in [("plain", []), ("guided", ["--member", etcd.name])] {
       let output = try await etch(["snapshot", "restore", backup, "--data-dir", folder.file(directory)] + flags)
       #expect(output.status == 0 && output.text.isEmpty && output.errorText.contains("\(name) alarm"), "\(output)")

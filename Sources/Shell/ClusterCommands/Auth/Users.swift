@@ -31,6 +31,12 @@ extension Command {
     var request = options.request
     if options.needsPassword {
       request.password = try await PasswordReader(invocation: invocation).read(for: request.name)
+    } else if request.password.isEmpty, !request.options.noPassword,
+      invocation.words[0].valueParts.contains(where: \.isEmpty)
+    {
+      throw ShellError.badArguments(
+        "a variable is empty, so the user would have an empty password",
+        remedy: "check what sets the variable; for a user without a password, pass --no-password")
     }
     do {
       let response = try await invocation.etcd.userAdd(request)

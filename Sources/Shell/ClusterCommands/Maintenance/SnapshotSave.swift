@@ -104,8 +104,8 @@ extension Invocation {
     return failure
   }
 
-  /// Warns if a snapshot from this endpoint may be stale, corrupt or empty. Throws if an empty snapshot would replace
-  /// one with keys at `path`.
+  /// Warns if a snapshot from this endpoint may be stale, corrupt or empty. Throws if it would replace a better one
+  /// at `path`.
   fileprivate func checkSnapshotSource(_ endpoint: String, for path: String?) async throws(ShellError) {
     let status: StatusResponse
     do throws(EtcdError) {
@@ -119,12 +119,22 @@ extension Invocation {
     if status.header.clusterID == 0 { return }
     // Warn about a missing leader, unless this is the cluster's only member, which has all writes anyway.
     if status.leader == 0, (try? await etcd.memberList(MemberListRequest()))?.members.count != 1 {
+      if let path, let saved = Self.savedSnapshot(at: path), saved.revision > status.header.revision {
+        throw ShellError(
+          "the member at \(endpoint) has no leader, and its data is older than the snapshot in \(path)",
+          remedy: "choose another file name, or use `status` to find a member that is more up to date")
+      }
       try session.warn(
         Warning(
           "the member at \(endpoint) has no leader, so the snapshot may lack recent writes",
           remedy: "use `status` to see whether another member is more up to date"))
     }
     if status.errors.contains(where: { $0.contains("alarm:CORRUPT") }) {
+      if let path, Self.savedSnapshot(at: path) != nil {
+        throw ShellError(
+          "the cluster has a CORRUPT alarm, so a new snapshot may be worse than the one in \(path)",
+          remedy: "choose another file name, and use `health` to find the affected member")
+      }
       try session.warn(
         Warning(
           "the cluster has a CORRUPT alarm, so the snapshot may contain corrupt data",
@@ -135,7 +145,7 @@ extension Invocation {
       $0.serializable = true
     }
     guard (try? await etcd.call(RPCs.range, allKeys, at: endpoint))?.count == 0 else { return }
-    if let path, Self.isSnapshotWithKeys(path) {
+    if let path, Self.savedSnapshot(at: path) != nil {
       throw ShellError(
         "the cluster has no keys, but the snapshot in \(path) has some",
         remedy: "check that this is the cluster that you meant; to replace the snapshot anyway, remove the file first")
@@ -146,11 +156,14 @@ extension Invocation {
         remedy: "check that this is the cluster that you meant; --warnings-as-errors prevents such a backup"))
   }
 
-  private static func isSnapshotWithKeys(_ path: String) -> Bool {
+  /// Nil unless the path has a snapshot with keys.
+  private static func savedSnapshot(at path: String) -> SnapshotStatus? {
     var file = stat()
     // Never open a pipe or a device, which would wait for a writer.
-    guard stat(path, &file) == 0, file.st_mode & S_IFMT == S_IFREG else { return false }
-    return ((try? SnapshotFile(path: path).status(countsOnlyLiveKeys: true).totalKeys) ?? 0) > 0
+    guard stat(path, &file) == 0, file.st_mode & S_IFMT == S_IFREG,
+      let status = try? SnapshotFile(path: path).status(countsOnlyLiveKeys: true), status.totalKeys > 0
+    else { return nil }
+    return status
   }
 }
 

@@ -170,10 +170,14 @@ extension Launch {
       }
     guard program == .etch, mayWrite, !settings.isReadOnly, !settings.writes.isDryRun else { return }
     for flag in Flag.list(GlobalFlags.readOnly, GlobalFlags.dryRun) {
-      let value = environment[flag.variable] ?? ""
-      if ["", "0", "f", "false"].contains(value.lowercased()) { continue }
+      let name = flag.name.uppercased().filter(\.isLetter)
+      let variables = environment.filter { variable, value in
+        ["ETCH", "ETCDCTL"].contains { variable.hasPrefix($0 + "_") && variable.filter(\.isLetter) == $0 + name }
+          && !["", "0", "f", "false"].contains(value.lowercased())
+      }
+      guard let variable = variables.keys.min() else { continue }
       throw .badArguments(
-        "\(flag.variable) is set, but etch does not read it", remedy: "pass --\(flag.name), or unset the variable")
+        "\(variable) is set, but etch does not read it", remedy: "pass --\(flag.name), or unset the variable")
     }
   }
 

@@ -6,10 +6,13 @@ import ShellFlags
 // Warnings for command lines that probably select another cluster or setting than the user intended.
 extension Launch {
   /// Warns if a command that works on files gets cluster flags. Scripts often pass those everywhere, so it still runs.
-  mutating func warnOfIgnoredFlags(_ flags: FlagValues) {
+  /// Throws if it would take a local data directory for that of the host of `--ssh`.
+  mutating func warnOfIgnoredFlags(_ flags: FlagValues) throws(ShellError) {
     guard program == .etch, let parsed = command, parsed.isOffline, parsed.command.group == .maintenance else { return }
     if let host = connection.sshHost {
-      warnings.append(.filesAreLocal(for: parsed.command, insteadOfOn: host))
+      let error = ShellError.filesAreLocal(for: parsed.command, insteadOfOn: host)
+      if parsed.command.takesDataDirectory { throw error }
+      warnings.append(Warning(error.message, cause: error.cause, remedy: error.remedy))
     } else if let flag = (GlobalFlags.remote + GlobalFlags.embedded).first(where: flags.isGiven) {
       let name = parsed.command.name
       // `snapshot restore` does use --local, to read the member's configuration.

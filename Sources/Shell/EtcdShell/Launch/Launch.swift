@@ -153,7 +153,7 @@ struct Launch: Sendable {
     try applyScriptFlags(flags, environment)
     try rejectSavingContext(flags)
     try checkNode(flags, leadingFlags: leadingFlags, inherited: environmentFlags, environment)
-    warnOfIgnoredFlags(flags)
+    try warnOfIgnoredFlags(flags)
     addNoteForDetachedLocalFile(in: words)
     checkLeaving(context, flags)
     isNodeDefaultForPrograms = isIsolated

@@ -1,4 +1,5 @@
 import Essentials
+import Keyspace
 import ShellCore
 import ShellFlags
 import ShellLanguage
@@ -24,8 +25,10 @@ extension Invocation {
     let flag = found == .simple ? "--hex" : "-w \(found.rawValue)"
     let problem = "the new value of \(Quoting.quoted(key)) is that key's whole record (\(flag))"
     let remedy = "to change only the value, use `get KEY | PROGRAM | put KEY` without \(flag)"
-    // A YAML record can't be told from a document such as `version: 1` for the key `version`, so it stops no script.
-    if found == .yaml { return session.note(Warning(problem, remedy: remedy, at: words.last)) }
+    // Only its source tells a YAML record from a document such as `version: 1` for the key `version`.
+    if found == .yaml, lineFormat == nil, key.first != DirectoryPath.separator {
+      return session.note(Warning(problem, remedy: remedy, at: words.last))
+    }
     throw .badArguments(
       "nothing was written, because \(problem)", remedy: "\(remedy); to store the record, add --yes", at: words.last)
   }

@@ -93,10 +93,26 @@ struct ImportScope {
     mutating func next() async throws -> [KeyValue]? {
       while let page = try await base.next() {
         let keys = imported(page)
+        if count == 0 { try refuseDoubledDirectory(in: keys) }
         count += keys.count
         if !keys.isEmpty { return keys }
       }
       return nil
+    }
+
+    /// Throws for `--into /a` if the source seems to be an export of `/a/`. The first keys decide, before any write.
+    private func refuseDoubledDirectory(in keys: [KeyValue]) throws(ShellError) {
+      let into = scope.renaming.into
+      guard doubled != nil, let first = keys.first, let twice = scope.renaming.newName(of: into),
+        keys.allSatisfy({ $0.key.starts(with: twice) })
+      else { return }
+      let directory = Quoting.quoted(into)
+      throw .badArguments(
+        "the source's keys are in \(directory) already, so --into would write \(Quoting.quoted(first.key))",
+        remedy: """
+          to keep the names, omit --into; to repeat the directory, write --strip \(directory) --into \
+          \(Quoting.quoted(twice))
+          """)
     }
 
     private mutating func imported(_ page: [KeyValue]) -> [KeyValue] {

@@ -177,7 +177,8 @@ struct Importer {
     let skipsLeased = LeasedKeys(for: invocation) == .skip
     var leaseConflicts = ChangeSet.Sample()
     let skipped = keys.skipped  // Keys under these names, such as hidden files, are not deleted.
-    var meter = InputMeter(sourceName)
+    var meter = InputMeter(
+      "the difference between \(sourceName) and the stored keys", remedy: "import or prune one directory at a time")
     let sameCount = try await keys.compare(with: targets, by: layout.isSame) { change, _ in
       try meter.add(change)
       if let stored = change.old, stored.lease != 0 {

@@ -159,11 +159,9 @@ extension Invocation {
     let revision = try await revision(typed, at: word)
     if isFromVariable {
       if await exists(word.data, as: parameter, at: revision) == true { return (word.data, nil) }
-      try warn(
-        """
-        the text after @ in \(word.shown) is treated as a revision, although the @ comes from a variable; if you \
-        intend this, write $key@$revision
-        """)
+      throw ShellError.badArguments(
+        "there is no key \(word.shown), and the @ in a variable could be part of a name or begin a revision",
+        remedy: "for a revision, write the @ outside the variable, as in $key@$revision", at: word)
     }
     return (Data(key), revision)
   }

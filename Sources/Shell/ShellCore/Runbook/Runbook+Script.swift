@@ -83,9 +83,7 @@ extension Runbook {
           remedy: "remove `etcdctl` and its connection flags; the programs then get only the value, without the key",
           at: consumer.statement.words.first)
       }
-      if let tail = PastedTail(of: line.statement), let message = caveat(about: tail, of: pasted, line) {
-        try session.notePossibleMistake(Warning(message, remedy: generalRemedy, at: tail.sign, repetition: .once))
-      }
+      if let tail = PastedTail(of: line.statement) { try check(tail, of: pasted, line) }
     case .export(let words):
       if let unsupported = words.first(where: { !$0.isClientVariable }) {
         try session.notePossibleMistake(Warning("`export` sets only ETCDCTL_ variables in etch", at: unsupported))
@@ -135,14 +133,19 @@ extension Runbook {
       "in a script with lines for Bash, `\(name)` may be Bash's command or etch's", remedy: remedy, at: first)
   }
 
-  /// Describes how an accepted pipe or redirection behaves differently than in Bash; nil if it doesn't.
-  private func caveat(about tail: PastedTail, of pasted: PastedCommand, _ line: Line) -> String? {
+  /// Throws or notes if a pipe or redirection would behave differently than in Bash.
+  private func check(_ tail: PastedTail, of pasted: PastedCommand, _ line: Line) throws(ShellError) {
     if tail.changesShell {
-      return "a separate shell runs the rest of this line, so it has no effect on the following lines"
+      throw .badArguments(
+        "a separate shell runs the rest of this line, so a change to that shell would be lost for the following lines",
+        remedy:
+          "move the change to a line of its own; if only this line needs it, use parentheses: (cd DIR && PROGRAM)",
+        at: tail.sign)
     }
     guard !pasted.isForEtcdctl, let parsed = try? line.command.get(), parsed.command.name == "get", parsed.flags.isEmpty
-    else { return nil }
-    return "in a script, `etch get` passes on only the value, without the key"
+    else { return }
+    let message = "in a script, `etch get` passes on only the value, without the key"
+    try session.notePossibleMistake(Warning(message, remedy: generalRemedy, at: tail.sign, repetition: .once))
   }
 
   /// The error of a line such as `rm -rf work`, whose own remedy would lead to keys although it may be about local files.

@@ -148,7 +148,8 @@ package struct Guards {
     let hasVariables = parsed.words.indices.contains {
       !parsed.words[$0].valueParts.isEmpty || parsed.words[$0].origin == .variable
     }
-    guard hasVariables || !parsed.flags.isEmpty || !viewpoint.directory.isEmpty else { return }
+    let followsCD = !viewpoint.directory.isEmpty || (parsed.words.count < 2 && session.isDirectoryInDoubt)
+    guard hasVariables || !parsed.flags.isEmpty || followsCD else { return }
     if mayWrite { try checkRange(of: parsed) }
     if mayWrite, parsed.command.listsItems != nil { try checkSearch(of: parsed) }
     if hasVariables { try checkListedNames(in: parsed) }
@@ -197,8 +198,7 @@ package struct Guards {
         remedy: "omit --prefix; `rm -r` deletes a listed key or directory", at: word)
     }
     for word in words + command.flags.filter({ $0.kind == .key }).compactMap(parsed.flags.word) {
-      let isRelative =
-        word.bytes.first != DirectoryPath.separator && !viewpoint.directory.isEmpty && !word.hasListedName(at: 0)
+      let isRelative = word.bytes.first != DirectoryPath.separator && !word.hasListedName(at: 0)
       let reason =
         if word.endsInEmptyVariable(asPrefix: isRanged && !isDirectory) {
           "a variable is empty"
@@ -208,7 +208,9 @@ package struct Guards {
           "a variable contains only wildcards and slashes"
         } else if isRelative, session.isDirectoryInDoubt {
           "a variable was empty in the last `cd` command"
-        } else if isRelative, word.valueParts.contains(where: { word.bytes[$0].hasDotSegment }) {
+        } else if isRelative, !viewpoint.directory.isEmpty,
+          word.valueParts.contains(where: { word.bytes[$0].hasDotSegment })
+        {
           "a variable contains a `.` or `..` path segment"
         } else {
           String?.none
@@ -234,36 +236,36 @@ package struct Guards {
       remedy: ShellError.remedyForEmptyVariable, at: word)
   }
 
-  /// Warns or throws if a command would use other files than the user meant.
+  /// Throws if a command would use other files than the user meant.
   private func checkFiles(of parsed: CommandTable.Parsed) throws(ShellError) {
     if let word = parsed.files.first(where: \.hasEmptyVariableAsSegment) {
       throw .emptyVariable(in: word, of: parsed.command.name)
     }
-    // Over SSH, warn only for commands that take --data-dir. Others may be reading a snapshot that was saved locally.
-    if let host = session.connection.sshHost, parsed.isOffline,
-      parsed.command.flags.contains(where: { $0.name == GlobalFlags.dataDirectory.flag.name })
-    {
-      try session.warn(.filesAreLocal(for: parsed.command, insteadOfOn: host))
+    // Over SSH, refuse only commands that take --data-dir. Others may be reading a snapshot that was saved locally.
+    if let host = session.connection.sshHost, parsed.isOffline, parsed.command.takesDataDirectory {
+      throw .filesAreLocal(for: parsed.command, insteadOfOn: host)
     }
   }
+}
+
+extension Command {
+  package var takesDataDirectory: Bool { flags.contains { $0.name == GlobalFlags.dataDirectory.flag.name } }
 }
 
 extension ShellError {
   fileprivate static let remedyForEmptyVariable =
     "check what sets the variable; if you mean this name, write it without the variable"
 
+  package static func filesAreLocal(for command: Command, insteadOfOn host: String) -> ShellError {
+    .badArguments(
+      "\(command.name) uses the files on this machine, not those on \(host)", cause: "--ssh does not apply to files",
+      remedy: "log in to \(host) and run the command there; for local files, omit --ssh, or the context that has it")
+  }
+
   static func emptyVariable(in word: Word, of user: String) -> ShellError {
     .badArguments(
       "a variable is empty, which gives \(user) the path \(Quoting.quoted(word.bytes))", remedy: remedyForEmptyVariable,
       at: word)
-  }
-}
-
-extension Warning {
-  package static func filesAreLocal(for command: Command, insteadOfOn host: String) -> Warning {
-    Warning(
-      "\(command.name) uses the files on this machine, not those on \(host)", cause: "--ssh does not apply to files",
-      remedy: "to use the files on \(host), log in to that machine and run the command there")
   }
 }
 

@@ -53,7 +53,11 @@ struct CommandTableWarningTests {
       let isUsed =
         (flag == "--local" && line.hasPrefix("snapshot restore"))
         || (flag == "--data-dir=a" && line.contains("--data-dir"))
-      #expect(try warnings([flag]).count == (isUsed ? 0 : 1), "\(line)")
+      if flag == "--ssh=a", line.contains("--data-dir") {
+        #expect(throws: ShellError.self) { try warnings([flag]) }
+      } else {
+        #expect(try warnings([flag]).count == (isUsed ? 0 : 1), "\(line)")
+      }
     }
   }
 

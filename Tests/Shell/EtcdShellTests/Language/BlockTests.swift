@@ -199,10 +199,24 @@ struct BlockTests {
     ("!echo null | each v put /a $v", "output is null"), ("!echo null | each k put /t/$k 1", "output is null"),
     ("v=$(get /doc | sed s/.*/null/)\nput /a $v", "output is null"), ("repeat 3 1s", "needs a command"),
     ("get /a > /dev/null && ! true\ndel /a", "could negate"),
+    ("e=\ncd $e\nls | each t rm -r $t", "in the last `cd`"), ("du /t | sort | each k put $k/q 1", "whole row"),
+    ("n=$(!seq 2)\nput /x/$n/k 1", "several lines"), ("ks=$(keys /t/)\ndel $ks", "several lines"),
+    ("i=1\nput /a ${a[i]}", "no arrays"),
+    ("l=$(ls /t | each t keys $t --exclude y)\nfor k in $l; do del $k; done", "put the listing into the loop"),
     ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
   ])
   func doubtfulValue(lines: String, refusal: String) async throws {
     try await ScriptCase(lines).expectRefusal(refusal)
+  }
+
+  @Test("Rows, lines and searches that are used on purpose")
+  func intendedValue() async throws {
+    #expect(try await ScriptCase("du /t/a | tail -1 | cut -f3 | each d put ${d}q 1").changes == ["/t/a/q=1"])
+    #expect(try await ScriptCase("!printf 'a\\tb\\n' | each r put /r $r").changes == ["/r=a\tb"])
+    #expect(try await ScriptCase("n=$(!seq 2)\nput \"/x/$n\" $n").changes == ["/x/1\n2=1\n2"])
+    let search = try await ScriptCase(
+      "put /t/a/s 1\nfor t in $(ls /t --exclude s); do n=$(grep -l 1 $t); echo $n; done")
+    #expect(search.output.hasPrefix("/t/a/x") && !search.output.contains("/t/a/s"), "\(search)")
   }
 
   @Test("A stored value's final newline is copied, but is no part of a longer argument")
