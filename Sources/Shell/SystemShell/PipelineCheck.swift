@@ -17,8 +17,6 @@ package struct PipelineCheck: Sendable {
 
   /// The shell functions that the rewritten line calls. Each pipe has a file, which is empty once its reader is done.
   ///
-  /// - `etch_stop STATUS` ends the line, but only after a running pipeline. Bash runs a trap even between starting two
-  ///   stages, so the later ones would run only by chance.
   /// - `etch_begin FILE…` fills the files of a pipeline. If it can't, as on a full disk, the check is "blind".
   /// - `etch_resume` gives a stage the `$?` and `set -e` that it would have had.
   /// - `etch_note OUTPUT STATUS` records a predicate's status in OUTPUT.answer, and keeps `$?`.
@@ -29,33 +27,35 @@ package struct PipelineCheck: Sendable {
   ///   It records a failure in OUTPUT.failed, and a predicate's status 1 in OUTPUT.false. Unless NAME is empty, a
   ///   failure also ends the line, through SIGUSR1, because the function runs in a subshell. In a condition, a failure
   ///   that is no answer sends SIGUSR2, for a status on which etch doesn't branch.
-  /// - `etch_finish STATUS FILE…` gives the pipeline a status that shows the failure to `&&`, `||` and `if`.
+  /// - `etch_finish STATUS FILE…` gives the pipeline a status that shows the failure to `&&`, `||` and `if`. It sends the
+  ///   signal unless the check is blind: Bash runs a trap even between starting two stages, and would skip the second.
   private static let functions = """
-    etch_busy= etch_exit=; etch_stop() { [ -n "$etch_busy" ] || exit "$1"; etch_exit=${etch_exit:-$1}; }; \
-    trap 'etch_stop 1' USR1; trap 'etch_stop 126' USR2; \
-    etch_begin() { etch_last=$? etch_options=$- etch_blind= etch_busy=1; set +e; \
+    trap 'exit 1' USR1; trap 'exit 126' USR2; \
+    etch_begin() { etch_last=$? etch_options=$- etch_blind=; set +e; \
     for etch_file do echo 2>/dev/null >>"$etch_file" || etch_blind=1; done; }; \
     etch_errexit() { case $etch_options in *e*) set -e;; esac; }; \
-    etch_resume() { etch_busy= etch_exit=; etch_errexit; return "$etch_last"; }; \
+    etch_resume() { etch_errexit; return "$etch_last"; }; \
     etch_call() { shift; "$@"; }; \
     etch_note() { set -- "$1" "$2" "$?"; echo "$2" 2>/dev/null >|"$1.answer" || :; return "$3"; }; \
     etch_ask() { etch_call "$@" && etch_note "$1" 0 || etch_note "$1" "$?"; }; \
     etch_in() { case " $2 " in *" $1 "*) return 0;; esac; return 1; }; \
     etch_left() { if [ -n "$etch_blind" ]; then ! (echo) 2>/dev/null; else [ ! -s "$1" ]; fi; }; \
+    etch_stop() { [ -z "$etch_signal" ] || kill -"$etch_signal" "$$"; }; \
     etch_end() { etch_answer=$etch_blind; \
     [ ! -s "$3.answer" ] || { IFS= read etch_answer <"$3.answer"; true >|"$3.answer"; }; \
     if [ -z "$3" ] || [ "$1" = 0 ]; then :; \
     elif etch_in "$1" "$4" || { [ "$1" = 1 ] && etch_in "asked=$etch_answer" "$4"; }; then \
     [ "$1" != 1 ] || true 2>/dev/null >>"$3.false"; \
     elif ! { etch_in "$1" "$etch_closed" && etch_left "$3"; }; then \
-    echo 2>/dev/null >>"$3.failed"; [ -z "$5" ] || { \
+    etch_signal=; [ -z "$5" ] || { \
     echo "$5 failed with status $1 inside a pipeline; to ignore the failure, write (PROGRAM || true)" >&2; \
     etch_signal=USR1; if etch_in condition "$4" && { [ "$1" -gt 125 ] || { [ "$1" != 1 ] && etch_in strict "$4"; }; }; \
-    then etch_signal=USR2; fi; kill -"$etch_signal" "$$"; }; fi; \
+    then etch_signal=USR2; fi; }; echo "$etch_signal" 2>/dev/null >|"$3.failed" || { [ -n "$5" ] || { etch_signal=USR2; \
+    echo "a pipeline failed, and etch needs a writable TMPDIR to handle that" >&2; }; etch_stop; }; fi; \
     [ -z "$2" ] || true 2>/dev/null >|"$2"; return "$1"; }; \
-    etch_finish() { etch_status=$1 etch_busy=; shift; [ -z "$etch_exit" ] || exit "$etch_exit"; etch_errexit; \
-    for etch_file do if [ -s "$etch_file.failed" ]; then \
-    true >|"$etch_file.failed"; [ "$etch_status" != 0 ] || etch_status=1; fi; done; return "$etch_status"; };
+    etch_finish() { etch_status=$1; shift; for etch_file do if [ -s "$etch_file.failed" ]; then \
+    IFS= read etch_signal <"$etch_file.failed"; true >|"$etch_file.failed"; etch_stop; \
+    [ "$etch_status" != 0 ] || etch_status=1; fi; done; etch_errexit; return "$etch_status"; };
     """
 
   /// The functions that keep the fallback after `||` from being stored together with a failed pipeline's output.

@@ -57,8 +57,7 @@ final class Exclusions: Sendable {
     if name == segment { return 0 }
     let differsOnlyInDigits = name.filter { !$0.isNumber } == segment.filter { !$0.isNumber }
     if differsOnlyInDigits { return nil }  // `v2` is not a misspelling of `v1`.
-    let isWord = segment.split(whereSeparator: "_-.".contains).contains(name[...])  // `password` in `db_password`.
-    guard isWord || NearMiss.best(for: name, among: [segment]) != nil else { return nil }
+    guard NearMiss.best(for: name, among: [segment]) != nil else { return nil }
     // A forgotten file extension, as in `config` for `config.json`, counts as one edit.
     if segment.hasPrefix(name + "."), segment.count - name.count <= ".json".count { return 1 }
     return max(1, NearMiss.distance(Array(name.lowercased().utf8), Array(segment.lowercased().utf8)))
@@ -86,17 +85,19 @@ private struct NearMatches {
 }
 
 extension Invocation {
+  /// True if an exclusion that is probably misspelt stops the command. `diff` only shows keys.
+  private var refusesNearMatches: Bool { command.effects.contains(.writesKeys) || selectsForWrite }
+
   /// Wraps `changes` so that walking them fails before the first step if an exclusion matches no key, but resembles a
   /// changed key.
   package func checkingExclusions(of changes: ChangeSet, expectsNewNames: Bool = false) -> ChangeSet {
     guard let exclusions else { return changes }
-    let refuses = command.effects.contains(.writesKeys) || selectsForWrite  // `diff` only shows keys.
-    let mayFail = refuses || session.settings.treatsWarningsAsErrors
+    let mayFail = refusesNearMatches || session.settings.treatsWarningsAsErrors
     return ChangeSet(isRepeatable: changes.isRepeatable) { emit in
       var matches = NearMatches(exclusions: exclusions, expectsNewNames: expectsNewNames)
       if mayFail, changes.isRepeatable, !exclusions.unused.isEmpty {  // A survey needs little memory for any size.
         let checked = try await changes.surveyed { matches.add($0) }.changes
-        try report(matches, refusing: refuses)
+        try report(matches)
         try await checked.walk(emit)
         return
       }
@@ -108,38 +109,35 @@ extension Invocation {
         if mayFail, !exclusions.unused.isEmpty { return try meter.add(step) }
         for step in exchange(&held, with: []) { try await emit(step) }
       }
-      try report(matches, refusing: refuses)
+      try report(matches)
       for step in held { try await emit(step) }
     }
   }
 
-  /// Unless a person sees a read's results, reads the names in a range, and throws if an exclusion matches none of them,
-  /// but resembles one. This must precede the output, which a file or a program would take.
+  /// If the command selects keys for a write, reads the names in a range, and throws if an exclusion matches none of
+  /// them, but resembles one. This must precede the output, which a file would keep.
   ///
   /// - Returns: the revision for which the result holds.
   @discardableResult
   package func checkExclusions(in range: KeyRange, _ customFilter: KeyFilter? = nil, at revision: Int64) async throws
     -> Int64
   {
-    guard let exclusions, selectsForWrite || !personReadsResults, !command.effects.contains(.writesKeys) else {
-      return revision
-    }
+    guard let exclusions, selectsForWrite, !command.effects.contains(.writesKeys) else { return revision }
     var matches = NearMatches(exclusions: exclusions)
     var scan = FilteredScan(range, customFilter ?? filter, on: listingClient, at: revision, keysOnly: true)
     while !exclusions.unused.isEmpty, let page = try await scan.next() {
       for kv in page { matches.add(kv.key) }
     }
-    try report(matches, refusing: true)
+    try report(matches)
     return scan.revision
   }
 
-  /// - Parameter refusing: true if an exclusion that is probably misspelt stops the command.
-  private func report(_ matches: NearMatches, refusing: Bool) throws(ShellError) {
+  private func report(_ matches: NearMatches) throws(ShellError) {
     for text in matches.exclusions.unused {
       guard let (key, isMistake) = matches.byPattern[text] else { continue }
       let message = Exclusions.message(for: text)
       let cause = "it does not protect \(Quoting.quoted(key))"
-      if isMistake, refusing {
+      if isMistake, refusesNearMatches {
         let remedy = "correct the pattern; if it is right, write --exclude-optional \(Quoting.quoted(text))"
         throw .badArguments(message, cause: cause, remedy: remedy)
       }
