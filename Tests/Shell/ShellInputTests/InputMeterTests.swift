@@ -41,6 +41,19 @@ struct InputMeterTests {
     #expect(output.status != 0 && output.text.contains("is too large to read into memory"), "\(output)")
   }
 
+  @Test(
+    "Output waits for a slow program instead of filling the memory", .limitsMemory,
+    arguments: TestTier.sample(["get --prefix /", "export /", "snapshot save -"], every: 3))
+  func slowReader(command: String) async throws {
+    let output = try await runInShell(
+      """
+      head -c 1000000 /dev/zero | tr '\\0' x > value
+      seq 200 | sed 's|.*|put /& < value|' > fill
+      etch --nodes 1 -f fill -- sh -c "ulimit -d 220000; etch -c '\(command) | { sleep 5; wc -c; }'" | tail -n 1
+      """)
+    #expect(Int(output.text.filter(\.isNumber)) ?? 0 > 200_000_000, "\(output)")
+  }
+
   struct Layout: CustomTestStringConvertible {
     let file: String
     var head = ""

@@ -70,7 +70,10 @@ extension Command {
       let stream = try await invocation.etcd.snapshot(SnapshotRequest(), at: endpoints[0])
       defer { stream.cancel() }
       if isStandardOutput {
-        version = try await SnapshotFile.receive(stream) { invocation.console.write($0) }
+        version = try await SnapshotFile.receive(stream) { bytes in
+          invocation.console.write(bytes)
+          await invocation.console.waitForReader()
+        }
       } else if let device = try await OutputDevice(path) {
         defer { device.close() }
         version = try await SnapshotFile.receive(stream, device.write)

@@ -1,3 +1,4 @@
+import Keyspace
 import ShellFlags
 import ShellInput
 import ShellLanguage
@@ -24,6 +25,8 @@ struct OutputPipe: Sendable {
   private let list: ItemList?
   /// Decides the form of the command's output, which `| each` must not change.
   private let finalOutput: Console?
+  /// True if the programs compute a value or an answer, so that the session's format doesn't apply.
+  private let isPlain: Bool
 
   /// - Parameter output: receives the output of the last program; nil for the process's own.
   init(
@@ -34,7 +37,8 @@ struct OutputPipe: Sendable {
     context = command.context
     list = context.feedsLoop ? ItemList.current : nil
     finalOutput = if let list { list.finalOutput } else { output }
-    let format = command.flags.given(GlobalFlags.format) ?? (finalOutput?.isPlain == true ? .simple : session.format)
+    isPlain = finalOutput?.isPlain == true || (context.wantsAnswer && target.kind == .pipe)
+    let format = command.flags.given(GlobalFlags.format) ?? (isPlain ? .simple : session.format)
     printsText =
       format == .simple && command.command.needsNode && command.command.name != "get" && !effects.contains(.backsUp)
     line = target.line
@@ -64,7 +68,8 @@ struct OutputPipe: Sendable {
     // Skip `del --prev-kv > FILE` if the old values can't be saved. The system shell still runs and prints the error.
     let isSkipped = effects.onlyChangesCluster && line.isFileUnwritable(with: session.variables)
     let (result, hasProgramLeft) = await runCommand(cancelledBy: canceller) {
-      if !isSkipped { try await invoke(console) }
+      if isSkipped { return }
+      try await KeyScan.$waitForReader.withValue(console.waitForReader) { try await invoke(console) }
     }
     console.flush()
 
@@ -85,7 +90,7 @@ struct OutputPipe: Sendable {
   private var destination: Console.Destination {
     let isTypedPipe = kind == .pipe && !line.isFromAlias && finalOutput == nil
     return .redirection(
-      replacedFile: replacedFile, isPlain: finalOutput?.isPlain == true,
+      replacedFile: replacedFile, isPlain: isPlain,
       typedProgram: isTypedPipe ? line.firstWords.first : nil)
   }
 
@@ -246,6 +251,8 @@ private final class ProgramOutput: Console.Sink {
       return program
     }
   }
+
+  func waitForReader() async { await started.withLock { $0 as? PipedProgram }?.waitForRoom() }
 
   func write(_ bytes: [UInt8], toErrors: Bool) {
     if toErrors {

@@ -187,7 +187,7 @@ package final class Console: Sendable {
   /// Shows the held output in a moment, even if it doesn't fill the screen by then. A pager that starts later repeats it.
   package func showHeldOutputSoon() { sink.showHeldOutputSoon() }
 
-  /// Waits until the user scrolls near the end of the output so far, if it is in a pager.
+  /// Waits until a pager's user scrolls near the end of the output so far, or a program in a pipe has caught up.
   package func waitForReader() async { await sink.waitForReader() }
 
   private func drain(_ buffer: inout [UInt8]) {

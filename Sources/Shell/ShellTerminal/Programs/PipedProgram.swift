@@ -1,6 +1,7 @@
 import Dispatch
 import Platform
 import ShellLanguage
+import Synchronization
 
 /// Runs a pager or the rest of a pipeline, and feeds text to its standard input.
 package final class PipedProgram: Sendable {
@@ -12,6 +13,7 @@ package final class PipedProgram: Sendable {
   private let input: Int32?
   /// Writes block until the program reads, so they run on a separate queue.
   private let queue = DispatchQueue(label: "etch.pipe")
+  private let queuedByteCount = Atomic(0)
 
   /// Makes `less` exit on Ctrl-C (-K) and say how to quit (-Ps, whose text ends at `$`). The user's own options come
   /// last, so they take precedence. Without any, git's -FRX shows colours and leaves the text on the screen.
@@ -54,7 +56,19 @@ package final class PipedProgram: Sendable {
   package func write(_ bytes: [UInt8]) {
     guard let input else { return }
     // The rest is lost if the program has exited.
-    queue.async { SystemCalls.write(bytes, to: input) }
+    queuedByteCount.add(bytes.count, ordering: .relaxed)
+    queue.async { [self] in
+      SystemCalls.write(bytes, to: input)
+      queuedByteCount.subtract(bytes.count, ordering: .relaxed)
+    }
+  }
+
+  /// Returns when more text fits in memory, or the task is cancelled. Until then a command runs ahead of a slow program,
+  /// because a long read may fail when its revision is compacted.
+  package func waitForRoom() async {
+    while queuedByteCount.load(ordering: .relaxed) > SizeLimit.capturedOutput.bytes, !Task.isCancelled {
+      try? await Task.sleep(for: .milliseconds(5))
+    }
   }
 
   /// Returns when all text so far is in the program's pipe, or the program has ended.
