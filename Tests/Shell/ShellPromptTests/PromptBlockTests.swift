@@ -40,6 +40,17 @@ struct PromptBlockTests {
     #expect(try await prompt.contents == before)
   }
 
+  @Test("A declined loop leaves the variables as they were")
+  func variables() async throws {
+    let prompt = try await AnsweredPrompt()
+    try await enter("n=1", at: prompt)
+    for answer in ["n", "y"] {
+      try await enter("for k in a b; do put $k $n; n=$((n+1)); done", at: prompt, answering: answer)
+    }
+    try await enter("put c $n", at: prompt)
+    #expect(try await prompt.contents == ["a=1", "b=2", "c=3"])
+  }
+
   @Test("Its programs run once, and a key that changes during the question is not written")
   func exactly() async throws {
     let prompt = try await AnsweredPrompt(keys: ["a"])

@@ -23,11 +23,15 @@ package struct LoopConfirmation: Sendable {
     let overlay = OverlayEtcd(
       PrefetchingEtcd.wrapping(invocation.etcd), user: invocation.session.node.user, isAtomic: false)
     let held = HeldOutput(for: invocation)
+    // If nothing is written, a counter must have its old value when the loop is repeated.
+    var earlier: Variables? = invocation.session.variables
+    defer { if let earlier { invocation.session.changeVariables { $0 = earlier } } }
     // List on the overlay too, so that a key that changes after it was selected is not written.
     try await StagedWrites.$overlay.withValue(overlay) { try await loop(held.console) }
     let output = try held.bytes()
     let changes = try await overlay.writes()
     try await invocation.confirmAndWrite(changes)
+    earlier = nil
     invocation.console.writeRaw(output)
     if !changes.isEmpty { invocation.teach("undo", saying: "use `undo` to revert the whole line") }
   }
