@@ -35,7 +35,7 @@ struct CSVFile {
     /// True if the line has text in the columns of the key and the value, as after sorting a whole file.
     func fits(_ line: ArraySlice<UInt8>) -> Bool {
       var file = CSVFile(rest: line, delimiter: delimiter)
-      guard let cells = file.row(), cells.count > max(key, value) else { return false }
+      guard line.first != UInt8(ascii: "#"), let cells = file.row(), cells.count > max(key, value) else { return false }
       return !cells[key].bytes.trimmed.isEmpty && !cells[value].bytes.trimmed.isEmpty
     }
   }

@@ -159,7 +159,8 @@ struct KeyRecords {
     let line = record.place?.line
     for member in record.members ?? [] where !Self.fields.contains(member.key) {
       // These would change the value, or make the key expire.
-      if ["ttl", "lease", "encoding"].contains(member.name.lowercased()) {
+      let isNeutral = ["", "0", "null", "utf8", "utf-8"].contains(member.value.string?.lowercased() ?? "")
+      if ["ttl", "lease", "encoding"].contains(member.name.lowercased()), !isNeutral {
         throw text.flaw(
           "has the field \(member.name), which etch does not read",
           remedy: "remove the field, or use one that etch reads: lease, key_base64 or value_base64", line: line)

@@ -24,7 +24,7 @@ extension Block.Step {
       } else if isCondition {
         "use a command such as `get KEY`, `assert` or `[ … ]`; see `help language conditions`"
       } else {
-        "remove the || and what follows: an error stops the script anyway"
+        "for A && B || C, write `if A; then B; else C; fi`; otherwise remove the || and what follows: an error stops the script anyway"
       }
     throw .badArguments(
       "this command never answers \"no\", so it cannot stand \(isCondition ? "in a condition" : "before ||")",

@@ -28,6 +28,11 @@ package struct HelpPage {
       let usage = UsagePage.synopsis.filter { line, _ in line.hasPrefix("etch \(query)") }
       return layout.list(usage) + "\n" + (relatedList(HelpSearch(table: table).answers(for: query)) ?? "")
     }
+    // The search would ignore such common words.
+    let heading = ["if": "conditions", "for": "loops", "while": "loops", "until": "loops"][query]
+    if hasManual, let heading, let section = ManualPage.selected(by: ["language", heading]) {
+      return text(of: section)
+    }
     let finding = hasManual ? FindingEntry.named(query)?.text(in: layout) : nil
     // A hyphenated code can only mean the finding. A code such as `quota` is also searched for as an ordinary word.
     if let finding, query.contains("-") { return finding }

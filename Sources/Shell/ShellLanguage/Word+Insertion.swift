@@ -49,7 +49,9 @@ extension Word {
       if let flaw = value.flaw, filler == nil, flaw.preventsWrite || marks.flaw == nil {
         let beginsSegment =
           start == 0 || result[start - 1] == Self.slash || (looksLikeFlag && result[start - 1] == UInt8(ascii: "="))
-        if (beginsSegment && endsSegment) || value.bytes.contains(Self.slash) || flaw == .lostSegment {
+        if (beginsSegment && endsSegment) || value.bytes.contains(Self.slash)
+          || [.lostSegment, .newline].contains(flaw)
+        {
           marks.flaw = flaw
         }
       }

@@ -6,9 +6,13 @@ extension Word {
   public func checkTyping() throws(ShellError) {
     if let verbatim = sourceIfLossy {
       let quoted = Quoting.quoted(verbatim, always: true)
+      // Text that is no valid JSON has been split at its spaces.
+      let remedy =
+        verbatim.first == UInt8(ascii: "{") && verbatim.last == UInt8(ascii: ":")
+        ? "correct the JSON, which can have $NAME but no $(…), or put all of it in single quotes"
+        : "to keep the argument as typed, quote it: `\(Quoting.shown(Array(quoted.utf8)))`"
       throw .badArguments(
-        "\(Quoting.shown(verbatim)) would lose its quotes or backslashes and become \(shown)",
-        remedy: "to keep the argument as typed, quote it: `\(Quoting.shown(Array(quoted.utf8)))`", at: self)
+        "\(Quoting.shown(verbatim)) would lose its quotes or backslashes and become \(shown)", remedy: remedy, at: self)
     }
     guard origin == .bare, let lookalike = Typography.lookalike(in: bytes) else { return }
     if let plainFlag {

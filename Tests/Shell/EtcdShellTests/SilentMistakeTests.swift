@@ -18,18 +18,16 @@ struct SilentMistakeTests {
   }
 
   private static let mistakes = [
-    Mistake("e get --prefix /a/ --exclude secrts", "does not protect", "e get --prefix /a/ --exclude-optional secrts"),
-    Mistake("e export /a/ --exclude password", "db_password", "e export /a/ --exclude '*password'"),
     Mistake(
       #"printf 'b,1\nkey,value\nz,2\n' > f.csv; e import f.csv"#, "above the header",
-      #"printf 'Settings,\nkey,value\nz,2\n' > f.csv; e import f.csv"#),
+      #"printf 'Settings,\n# Jan 5, 2026\nkey,value\nz,2\n' > f.csv; e import f.csv"#),
     Mistake(
-      "e export /a/ f; e import f --into /a", "--strip /a/ --into /a/a/", "e import f --strip /a/ --into /a/a/"),
+      "e export /a/ f; e import f --into /a", "add --strip /a;", "e import f --strip /a --into /a --prune"),
     Mistake(
       "e export /a/ f; e import - --into /a < f", "already", "e put /b 1; e export / all; e import all --into /a"),
     Mistake(
       #"echo '{"key":"k","value":"dg==","encoding":"base64"}' | e import -"#, "value_base64",
-      #"echo '{"key":"k","value_base64":"dg=="}' | e import -"#),
+      #"echo '{"key":"k","value_base64":"dg==","encoding":"utf-8"}' | e import -"#),
     Mistake(
       #"echo '{"key":"k","value":"v","TTL":30}' | e import -"#, "field TTL",
       #"echo '{"rows":[{"key":"k","value":"v","tabIndex":1}]}' | e import -"#),
@@ -44,6 +42,12 @@ struct SilentMistakeTests {
       "etch snapshot restore s.db --data-dir r"),
     Mistake(
       #"e -c 'etcdctl put /x 1 > f && cd data'"#, "parentheses", #"e -c 'etcdctl put /x 1 > f && (cd data && true)'"#),
+    Mistake(
+      "touch a.log; e -c 'if ! ls *.log; then del /a/secrets; fi'", "bash -c 'ls",
+      #"e -c "if bash -c 'ls *.log'; then del /a/secrets; fi""#),
+    Mistake(
+      "TMPDIR=/absent e -c 'let p = !false | cat || echo 80' -c 'put /p x$p'", "writable TMPDIR",
+      "e -c 'let p = !false | cat || echo 80' -c '[ $p = 80 ]'"),
   ]
 
   @Test(arguments: mistakes)
@@ -51,7 +55,7 @@ struct SilentMistakeTests {
     let output = try await runInShell(
       """
       e() { etch --data-dir data "$@"; }
-      e -c 'put /a/secrets 1' -c 'put /a/db_password 2' > /dev/null 2>&1
+      e -c 'put /a/secrets 1' > /dev/null 2>&1
       before=$(e get --prefix '')
       { \(mistake.line); } > /dev/null 2> errors && echo accepted
       cat errors
@@ -59,6 +63,18 @@ struct SilentMistakeTests {
       """)
     #expect(output.status == 0 && output.text.contains(mistake.message), "\(output)")
     #expect(!output.text.contains("accepted"), "\(output)")
+  }
+
+  @Test("A refused login is no answer about health", arguments: ["health 0.1s", "endpoint health"])
+  func refusedLogin(command: String) async throws {
+    let output = try await runInShell(
+      """
+      echo 'if \(command) > /dev/null; then echo YES; else echo NO; fi' > check
+      etch --nodes 1 -c 'user add root:pw' -c 'auth enable' -- \\
+        sh -c 'for user in root:pw root:bad; do etch --user $user -f check; echo "status $?"; done' 2>&1
+      """)
+    #expect(output.text.contains("YES\nstatus 0") && !output.text.contains("NO\n"), "\(output)")
+    #expect(output.text.contains("authentication failed"), "\(output)")
   }
 
   @Test("A member without a leader replaces only a snapshot that is no newer")

@@ -128,7 +128,7 @@ struct ImportPruneTests {
       (#"{"key":"/app/a","value":"9"}"# + "\n" + #"{"error":"the export was cut short""#, "/app", "is never closed"),
       ("/app/a: 9", "/app/a /app/b", "no key at or below /app/b"),
       ("/app/a: 9", "--strip /ap --into /app", "no key below"),
-      ("/app/a: 2\n/app/b: 1", "--into /app", "omit --into"),
+      ("/app/a: 2\n/app/b: 1", "--into /app", "add --strip /app;"),
       ("a: 2\n---\nc: 1", "--into /app", "a second document"), ("a=2\0\0", "--into /app", "a zero byte"),
       ("a: 9", "--into /app/", "must not end in a slash"), ("a: 9", "/app --salvage", "cannot be combined"),
       ("/app/a: 9", "/app/", "specify it as '/app/*'"), ("a: 9", "a --into /app", "such as /app/a"),

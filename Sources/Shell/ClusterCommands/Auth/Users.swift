@@ -36,7 +36,7 @@ extension Command {
     {
       throw ShellError.badArguments(
         "a variable is empty, so the user would have an empty password",
-        remedy: "check what sets the variable; for a user without a password, pass --no-password")
+        remedy: "check what sets the variable; for no password, write `user add NAME --no-password`")
     }
     do {
       let response = try await invocation.etcd.userAdd(request)

@@ -169,13 +169,13 @@ extension Launch {
       case .prompt, .script: !onlyChecks && !runsProgram
       }
     guard program == .etch, mayWrite, !settings.isReadOnly, !settings.writes.isDryRun else { return }
-    for flag in Flag.list(GlobalFlags.readOnly, GlobalFlags.dryRun) {
-      let name = flag.name.uppercased().filter(\.isLetter)
-      let variables = environment.filter { variable, value in
-        ["ETCH", "ETCDCTL"].contains { variable.hasPrefix($0 + "_") && variable.filter(\.isLetter) == $0 + name }
-          && !["", "0", "f", "false"].contains(value.lowercased())
+    let own = environment.filter { $0.key.utf8.starts(with: "ETC".utf8) }
+    for (variable, value) in own.sorted(by: <) where !["", "0", "f", "false"].contains(value.lowercased()) {
+      let name = variable.lowercased().filter(\.isLetter)
+      let flag = Flag.list(GlobalFlags.readOnly, GlobalFlags.dryRun).first { flag in
+        ["etch", "etcdctl"].contains { name == $0 + flag.name.filter(\.isLetter) }
       }
-      guard let variable = variables.keys.min() else { continue }
+      guard let flag else { continue }
       throw .badArguments(
         "\(variable) is set, but etch does not read it", remedy: "pass --\(flag.name), or unset the variable")
     }

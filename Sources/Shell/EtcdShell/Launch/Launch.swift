@@ -219,7 +219,7 @@ struct Launch: Sendable {
       let remedy =
         table.beginsCommand(first.text)
         ? "if the flag belongs to the command, put it after the command's name"
-        : "to run a program after the script, put -- before the program"
+        : "give a script its arguments with -v NAME=VALUE; to run a program after it, put -- before the program"
       throw .badArguments("a command cannot be combined with -c or -f", remedy: remedy)
     }
     if flags[GlobalFlags.help], rest.isEmpty {

@@ -117,7 +117,9 @@ extension Invocation {
     }
     // Empty input usually comes from a program that failed, so it must not erase the value.
     guard !input.isEmpty else {
-      throw missingValue(cause: "standard input is empty", remedy: "to store an empty value, use `put KEY ''`")
+      throw missingValue(
+        cause: "standard input is empty",
+        remedy: "to store an empty value, use `put KEY ''`; quote a value that begins with #")
     }
     return Data(input)
   }

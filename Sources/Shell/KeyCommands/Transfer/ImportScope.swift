@@ -106,12 +106,12 @@ struct ImportScope {
       guard doubled != nil, let first = keys.first, let twice = scope.renaming.newName(of: into),
         keys.allSatisfy({ $0.key.starts(with: twice) })
       else { return }
-      let directory = Quoting.quoted(into)
+      let directory = Quoting.quoted(into.dropLast())
       throw .badArguments(
         "the source's keys are in \(directory) already, so --into would write \(Quoting.quoted(first.key))",
         remedy: """
-          to keep the names, omit --into; to repeat the directory, write --strip \(directory) --into \
-          \(Quoting.quoted(twice))
+          to keep the names, add --strip \(directory); to repeat the directory, also change --into to \
+          \(Quoting.quoted(twice.dropLast()))
           """)
     }
 

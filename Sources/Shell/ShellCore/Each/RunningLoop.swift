@@ -47,7 +47,9 @@ package final class RunningLoop: Sendable {
       )
       .explained(
         cause: "a loop changes only the keys that its listing covers",
-        remedy: "exclude the whole directory from the listing, or change this key in a separate line")
+        remedy:
+          "to exclude only one entry, give --exclude its full name; or exclude this whole directory, or change the key in a separate line"
+      )
     }
   }
 

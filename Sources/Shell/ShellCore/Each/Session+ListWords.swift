@@ -40,7 +40,8 @@ extension Session {
     if value.flaw == .guardedListing {
       throw .badArguments(
         "this list comes from a listing with --exclude or an empty variable, which the loop could not take into account",
-        remedy: "put the listing into the loop, as in `for NAME in $(LISTING)`", at: typed)
+        remedy: "put the listing into the loop, as in `for NAME in $(LISTING)`, with one loop for each listing",
+        at: typed)
     }
     let isListing = value.flaw == .listing
     let mayBeSecret = !word.valueParts.isEmpty && !word.hasListedName(at: 0)
@@ -98,6 +99,12 @@ extension Line {
       let keepsOutput =
         source.context.streams.output == .unchanged && [nil, .pipe].contains(source.redirection?.output?.kind)
       if source.command.listsItems?(source.flags) == true, sole.kind.pasted == nil, keepsOutput { return sole.line }
+      let printsBareLines = source.flags.typed.contains { ["only-matching", "no-filename"].contains($0.name) }
+      if source.command.name == "grep", source.command.listsItems?(source.flags) == false, !printsBareLines,
+        source.redirection == nil
+      {
+        throw .badArguments("the list would have keys joined to their lines", remedy: "add -l", at: source.words.first)
+      }
       let readsRange =
         source.words.count > 1 || source.command.flags.contains { $0.role == .scope && source.flags.isGiven($0) }
       let hasOneKind = source.flags.typed.contains {

@@ -108,7 +108,9 @@ struct Capture {
   /// Throws unless `-v` supplies the value of a variable whose command the dry run has skipped.
   func checkIsParameter(_ name: String) throws(ShellError) {
     if session.variables.parameters.contains(name) { return }
-    throw unknownInDryRun("the value of \(name)", otherwise: "set the variable with -v \(name)=VALUE")
+    // In a loop, one value would stand for those of all items.
+    let remedy = RunningLoop.current == nil ? "set the variable with -v \(name)=VALUE" : nil
+    throw unknownInDryRun("the value of \(name)", otherwise: remedy)
   }
 }
 

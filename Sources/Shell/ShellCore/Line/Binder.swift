@@ -84,7 +84,12 @@ struct Binder {
     if let line = parsed.systemLine, let variables = expander?.variables {
       let word = simple.redirections.words.last ?? simple.words.last
       let isStrict = statement.position != .line || command.name == "echo"
-      if !statement.isForBash { record(line.mistake(reachingInto: variables, table, isStrict: isStrict, at: word)) }
+      let isPipedCondition = statement.position == .condition && !parsed.command.runsSystemLine
+      if !statement.isForBash {
+        record(
+          line.mistake(reachingInto: variables, table, isStrict: isStrict, isPipedCondition: isPipedCondition, at: word)
+        )
+      }
       let mistake = line.mistake(with: variables, at: word)
       // In `ls | (each k get $k)`, the misplaced command is the reason why the variable is unset.
       if let mistake { record(simple.problem(.forbidsPrograms) ?? mistake) }

@@ -60,8 +60,9 @@ extension SystemLine {
   /// The error for a command that is meant to act on the script, which the system shell can't reach.
   ///
   /// - Parameter isStrict: true in a block and after `echo`, where the text is unlikely to be a small script of its own.
-  func mistake(reachingInto variables: Variables, _ table: CommandTable, isStrict: Bool, at word: Word?) -> ShellError?
-  {
+  func mistake(
+    reachingInto variables: Variables, _ table: CommandTable, isStrict: Bool, isPipedCondition: Bool, at word: Word?
+  ) -> ShellError? {
     func refusal(_ subject: String, remedy: String = "write `if PIPELINE; then …; fi`") -> ShellError {
       .badArguments(
         "\(subject) would run in the system shell, which cannot reach the script",
@@ -73,6 +74,12 @@ extension SystemLine {
         command.call.first?.bareWord == name
       {
         return refusal("etch's `\(name)`", remedy: "assign the result to a variable first, as in `x=$(\(name) …)`")
+      }
+      // In `get /a | grep -q x && [ -z "$(ls /t)" ]`, this `ls` would list files.
+      if isPipedCondition, command.isSubstituted, command.separator != "|", command.call.first?.bareWord == name,
+        table[name]?.effects.contains(.readsKeys) == true
+      {
+        return refusal("`\(name)`", remedy: "for keys, use a second `if`; for files, write `env \(name)`")
       }
       if command.isInSubshell || command.isInLoop { continue }
       let status = command.call.dropFirst().first?.text ?? (command.separator == "&&" ? "0" : "")

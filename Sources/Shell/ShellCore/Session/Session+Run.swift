@@ -145,7 +145,7 @@ extension Session {
         }
       }
     } catch {
-      failure = parsed.marking(error)
+      failure = await invocation.loginFailure() ?? parsed.marking(error)
     }
     let elapsed = start?.duration(to: .now)
 

@@ -119,17 +119,19 @@ extension Session {
     for (index, resolved) in parsed.words(from: viewpoint, withTimes: false).enumerated() {
       let kind = command.parameter(at: index).kind
       let word = parsed.words[index]
-      guard [.key, .pastKey, .directory].contains(kind), Self.hasLocalData(at: word.text),
-        variables.findsProgram(command.name)
+      let isPattern = word.bytes.contains(where: Word.isWildcard)
+      guard [.key, .pastKey, .directory].contains(kind), variables.findsProgram(command.name),
+        isPattern ? !SystemCalls.paths(matching: word.text).isEmpty : Self.hasLocalData(at: word.text)
       else { continue }
       let name = word.text == "." ? viewpoint.directory : resolved.bytes
       let prefix = Data(name.last == DirectoryPath.separator ? name.dropLast() : name[...])
       let request = RangeRequest(KeyRange(prefix: prefix), at: viewpoint.revision) { $0.countOnly = true }
       // The command reports any other failure itself.
       guard (try? await (stagedOverlay ?? etcd).range(request).count) == 0 else { return }
+      let forFiles = isPattern ? "write `bash -c '\(command.name) …'`" : "put `env` before \(command.name)"
       throw ShellError.badArguments(
         "\(word.shown) is a local path, but `\(command.name)` is etch's command, and finds no keys there",
-        remedy: "for files, put `env` before \(command.name); for keys, write `let NAME = COMMAND`", at: word)
+        remedy: "for files, \(forFiles); for keys, write `let NAME = COMMAND`", at: word)
     }
   }
 

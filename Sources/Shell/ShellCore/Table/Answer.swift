@@ -1,4 +1,6 @@
+import Essentials
 import EtcdAPI
+import Keyspace
 import ShellLanguage
 import ShellSyntax
 import SystemShell
@@ -54,6 +56,21 @@ extension CommandTable.Parsed {
     guard var failure = error as? ExitAfterReport else { return ShellError(any: error).asNo }
     failure.summary.isNo = true
     return failure
+  }
+}
+
+extension Invocation {
+  /// The error if a script branches on a failed health check, but the cluster refuses the login. The check reports that
+  /// as a finding, although it says nothing about the cluster's health.
+  func loginFailure() async -> EtcdError? {
+    guard context.wantsAnswer, command.effects.contains(.judgesHealth) else { return nil }
+    let request = RangeRequest(KeyRange(key: Data("health".utf8))) { $0.serializable = true }
+    do {
+      _ = try await CommandTimeout.$current.withValue(.seconds(1)) { try await etcd.range(request) }
+      return nil
+    } catch {
+      return (error as? EtcdError).flatMap { $0.is(.authFailed, .userEmpty, .invalidAuthToken) ? $0 : nil }
+    }
   }
 }
 

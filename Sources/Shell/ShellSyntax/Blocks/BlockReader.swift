@@ -95,15 +95,13 @@ package struct BlockReader {
         guard text.bytes.first.map(RequestLine.isBlank) == true else {
           throw .badArguments(
             "in a condition, !PROGRAM could negate a command or run a program",
-            remedy: "to negate, add a space after the !; to run a program, omit the !", at: first)
+            remedy: "to negate, add a space after the !; to run a program, write `env PROGRAM`", at: first)
         }
         return try statement(in: text.bytes[...], at: text, of: line)
       } else if first.isKeyword("!"), words.startIndex > 0, case .separator? = pieces.last,
         words.dropFirst().first?.bytes.first.map(RequestLine.isBlank) == true
       {
-        throw .badArguments(
-          "after another command, a ! with a space could negate a command or run a program",
-          remedy: "to negate, write `if ! COMMAND; then …; fi`; to run a program, remove the space", at: first)
+        throw .spacedNegation(at: first)
       } else if let rest = try readCommand(&words, of: line) {
         return rest
       } else if case .command = pieces.last {
@@ -161,12 +159,29 @@ package struct BlockReader {
       words = words[(end + 1)...]
       return nil
     }
+    let startsLine = words.startIndex == 0
     command.words = Array(words)
     words = []
     let rest = open.isEmpty ? nil : try cutSystemText(of: &command)
+    if rest != nil || !startsLine { try refuseOwnCommand(afterProgramIn: command) }
     pieces.append(.command(command))
     if let rest { pieces.append(.separator(.semicolon, rest.words[0])) }
     return rest
+  }
+
+  /// Throws for `get $k; !echo found; rm $k`. Among etch's commands, this `rm` looks like one, but would delete a file.
+  private func refuseOwnCommand(afterProgramIn statement: Statement) throws(ShellError) {
+    guard statement.words[0].isKeyword("!"), let line = innermostCommand(in: statement.words[...]).systemLine else {
+      return
+    }
+    for command in line.commands where [";", "&&", "||"].contains(command.separator) && !command.isInSubshell {
+      guard let name = command.ambiguousName, parser.beginsCommand(name) else { continue }
+      throw .badArguments(
+        "after !PROGRAM, `\(name)` could be the system's command or etch's",
+        cause: "everything after ! goes to the system shell",
+        remedy: "for etch's, begin a new line before it; for the system's, write `command \(name)`",
+        at: statement.words[0])
+    }
   }
 
   /// The position of the separator that ends the first command; nil if the command takes the rest of the line.

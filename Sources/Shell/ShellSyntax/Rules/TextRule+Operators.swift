@@ -19,8 +19,12 @@ extension TextRule {
       at: sign)
   }
 
+  private static let usualFilters: Set = [
+    "awk", "cut", "grep", "head", "jq", "less", "more", "sed", "sort", "tail", "wc", "xargs",
+  ]
+
   /// `get /a|jq .port`, `put /a< FILE`. Keys may contain `|`, `<` or `>`, so a key is refused only if an argument
-  /// follows, and the key ends in the operator or would begin a range.
+  /// follows, and the key ends in the operator or would begin a range; or if it ends in a usual filter, as `/a|head` does.
   static func embeddedOperator(_ site: Site) -> ShellError? {
     func mayHaveOperator(_ word: Word) -> Bool {
       word.endsBare && (word.origin == .bare || word.mayHaveVariables) && word.bytes.contains(where: \.isOperatorSign)
@@ -38,12 +42,23 @@ extension TextRule {
       let endsInOperator = word.bytes[offset...].allSatisfy { $0 == byte }
       // In `get /a|jq .port`, `.port` would be read as the end of a range. If the end has a `|` too, the range is real.
       let makesRange = sign == "|" && next?.kind == .optionalKey && operands.last?.word.bytes.contains(byte) == false
-      guard (operand.kind == .file && sign == "|") || (next != nil && endsInOperator) || makesRange else { continue }
+      let endsInFilter = usualFilters.contains(String(decoding: word.bytes[(offset + 1)...], as: UTF8.self))
+      guard (sign == "|" && (operand.kind == .file || endsInFilter)) || (next != nil && endsInOperator) || makesRange
+      else { continue }
       return .badArguments(
         "the \(sign) in \(word.shown) would be text, and not a pipe or redirection",
         remedy: "add spaces around the \(sign), or quote the argument to keep it as typed", at: word)
     }
     return nil
+  }
+
+  /// `! grep -q prod FILE || exit 1`, which Bash would negate.
+  static func spacedNegation(_ site: Site) -> ShellError? {
+    guard site.command.words[0].isKeyword("!"), let line = site.command.systemLine,
+      line.text.utf8.first.map(RequestLine.isBlank) == true,
+      !line.outline.outerSeparators.isDisjoint(with: ["&&", "||"])
+    else { return nil }
+    return .spacedNegation(at: site.command.words[0])
   }
 
   /// `!cd /tmp; ls | each …`, in which a Unix shell would pipe only the output of `ls`.
@@ -121,10 +136,6 @@ extension TextRule {
       "a here-document cannot be used in this pipeline", remedy: "put the text in a file instead", at: document)
   }
 
-  /// These mean the same in etch and in the system shell, or are what a line for that shell needs.
-  private static let sharedBuiltins: Set = [
-    "echo", "sleep", "clear", "exit", "export", "cd", "pwd", "true", "false", "test", "[",
-  ]
   /// After a pipe, these can only mean the system's programs.
   private static let filters: Set = ["grep", "diff", "tree"]
 
@@ -133,10 +144,7 @@ extension TextRule {
     guard let output = site.command.redirections.output else { return nil }
     let line = output.line
     for command in line.commands {
-      let calls = command.nestedCalls
-      guard let name = calls.last?.first?.bareWord, !sharedBuiltins.contains(name),
-        !calls.contains(where: { ["env", "command"].contains($0.first?.programName) })
-      else { continue }
+      guard let name = command.ambiguousName else { continue }
       let isPiped = command.separator.isEmpty || command.separator == "|"  // The first program reads etch's pipe.
       if isPiped, filters.contains(name) { continue }
       guard isPiped ? site.parser.grammar.beginsCommand(name) : site.parser.beginsCommand(name) else { continue }
@@ -158,6 +166,21 @@ extension TextRule {
   }
 }
 
+extension SystemCommand {
+  /// These mean the same in etch and in the system shell, or are what a line for that shell needs.
+  private static let sharedBuiltins: Set = [
+    "echo", "sleep", "clear", "exit", "export", "cd", "pwd", "true", "false", "test", "[",
+  ]
+
+  /// The program's name; nil if it can't have been meant for a command of etch.
+  var ambiguousName: String? {
+    guard let name = nestedCalls.last?.first?.bareWord, !Self.sharedBuiltins.contains(name),
+      !nestedCalls.contains(where: { ["env", "command"].contains($0.first?.programName) })
+    else { return nil }
+    return name
+  }
+}
+
 extension Consumer {
   /// The remedy for an etch command that the system shell would run.
   package static func advice(for name: String) -> String {
@@ -172,6 +195,12 @@ extension Consumer {
 }
 
 extension ShellError {
+  static func spacedNegation(at word: Word) -> ShellError {
+    .badArguments(
+      "here, a ! with a space could negate a command or run a program",
+      remedy: "to negate, write `if ! COMMAND; then …; fi`; to run a program, remove the space", at: word)
+  }
+
   fileprivate static func missingTarget(after sign: Word, remedy: String? = nil) -> ShellError {
     .badArguments("\(sign.text) needs a \(sign.sign == .pipe ? "program" : "file") after it", remedy: remedy, at: sign)
   }

@@ -29,10 +29,15 @@ extension TextRule {
     return isClosed ? .backticks(in: word) : nil
   }
 
-  /// `$1` or `$?` as a whole argument, or as a segment of a key. In a longer word it may be a price or a template.
+  /// `$1` or `$?` as a whole argument, as a segment of a key, or as in `api:$1`. Elsewhere it may be a price or a
+  /// template.
   static func specialParameter(at index: Int, in words: [Word], _ site: Site) -> ShellError? {
     let word = words[index]
     guard word.template == nil, word.hasOtherDollar else { return nil }
+    let isTag = word.variableParts.contains { part in
+      String(decoding: word.bytes[part], as: UTF8.self).contains(/[A-Za-z][:_-]\$([1-9]|\{[1-9]\})($|[^\w.,])| \$\?$/)
+    }
+    if isTag, word.origin != .hereDocument, !word.isJSONWithVariables { return .specialParameter(at: word) }
     let hasClauses = [.requests, .comparisons].contains(site.command.command?.syntax)
     let separators = hasClauses ? "/();".utf8 : "/".utf8
     for part in word.bytes.split(whereSeparator: separators.contains) where part.count <= 8 {

@@ -48,6 +48,7 @@ struct TextRule: Sendable {
     TextRule("variable-as-flag", inWords: variableAsFlag),
     TextRule("final-semicolon", .followsArguments, finalSemicolon),
     TextRule("export-of-variable", .followsArguments, exportOfVariable),
+    TextRule("spaced-negation", .invalidatesCommand, spacedNegation),
     TextRule("list-before-consumer", .invalidatesCommand, listBeforeConsumer),
     TextRule("text-after-put", .invalidatesCommand, textAfterPut),
     TextRule("background-redirection", .invalidatesCommand, backgroundRedirection),

@@ -201,6 +201,12 @@ struct BlockTests {
     ("get /a > /dev/null && ! true\ndel /a", "could negate"),
     ("e=\ncd $e\nls | each t rm -r $t", "in the last `cd`"), ("du /t | sort | each k put $k/q 1", "whole row"),
     ("n=$(!seq 2)\nput /x/$n/k 1", "several lines"), ("ks=$(keys /t/)\ndel $ks", "several lines"),
+    ("n=$(!seq 2)\nput /x/v$n 1", "several lines"), ("put /a \"api:$1\"", "-v NAME"), ("put /a \"rc $?\"", "-v NAME"),
+    ("! [ a = a ] || exit 1\ndel /a", "could negate"), ("keys /t|head", "add spaces"),
+    ("[ a = b ] && put /a 1 || put /a 2", "else C"), ("for k in $(grep 1 /t); do put $k 2; done", "add -l"),
+    ("if get /a; then !echo found; rm -f a; fi", "could be the system's"), ("get /a; !true && rm -f a", "`command rm`"),
+    ("if get /a | grep -q o && [ -z \"$(ls /t)\" ]; then del /a; fi", "`env ls`"),
+    ("put /a {\"port\": $(get /n)}", "no $(…)"),
     ("i=1\nput /a ${a[i]}", "no arrays"),
     ("l=$(ls /t | each t keys $t --exclude y)\nfor k in $l; do del $k; done", "put the listing into the loop"),
     ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
@@ -214,6 +220,12 @@ struct BlockTests {
     #expect(try await ScriptCase("du /t/a | tail -1 | cut -f3 | each d put ${d}q 1").changes == ["/t/a/q=1"])
     #expect(try await ScriptCase("!printf 'a\\tb\\n' | each r put /r $r").changes == ["/r=a\tb"])
     #expect(try await ScriptCase("n=$(!seq 2)\nput \"/x/$n\" $n").changes == ["/x/1\n2=1\n2"])
+    let text = try await ScriptCase("put /p \"costs $5, or $5-$9\"\nput /r \"/new/$1x\"\nput '/k|head' 'api:$1'")
+    #expect(text.changes == ["/k|head=api:$1", "/p=costs $5, or $5-$9", "/r=/new/$1x"], "\(text)")
+    let programs = try await ScriptCase("! true\nif get /a; then\n!true && rm -f absent\n!true; echo x; fi")
+    #expect(programs.status == 0, "\(programs)")
+    let piped = try await ScriptCase("if ! get /a | grep -qx one; then del /a; fi") { $0.format = .json }
+    #expect(piped.status == 0 && piped.changes == [], "\(piped)")
     let search = try await ScriptCase(
       "put /t/a/s 1\nfor t in $(ls /t --exclude s); do n=$(grep -l 1 $t); echo $n; done")
     #expect(search.output.hasPrefix("/t/a/x") && !search.output.contains("/t/a/s"), "\(search)")
