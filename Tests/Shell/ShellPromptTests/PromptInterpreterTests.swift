@@ -60,7 +60,7 @@ struct PromptInterpreterTests {
     "if get a; then put /db/password x; fi", "if true\nthen\n  login joe:x\nfi", "get a || user add joe:x",
     "p=x; put /db/password $p", "# put /db/password x", "put /a 1 # password=x",
     "for p in x y; do put /db/password $p; done", "for password in x; do echo; done",
-    "for u in joe:x; do user add $u; done",
+    "for u in joe:x; do user add $u; done", "cd /db;put password x", "ls&&user add joe:x",
     "if get a | grep -q b; then put /db/password x; fi", "while [ $password != x ]; do sleep 1; done",
   ])
   func secretsStayOutOfTheHistory(line: String) {

@@ -36,7 +36,11 @@ struct Entry: Sendable {
       " \($0)".split(separator: " #", omittingEmptySubsequences: false).dropFirst()
     }
     let hasSecretComment = comments.contains { finder.holdsSecret(String($0)) }
-    if passesSecret || hasSecretComment
+    // `cd /db;put password x` fails, but was meant as two commands.
+    let hasGluedSecret = line.matches(of: /(;|&&)(?=[a-z])/).prefix(8).contains {
+      finder.holdsSecret(String(line[$0.range.upperBound...]))
+    }
+    if passesSecret || hasSecretComment || hasGluedSecret
       || (isRunAsTyped ? SecretFinder.announcesPassword(line) : finder.holdsSecret(line))
     {
       holdsSecret = true
