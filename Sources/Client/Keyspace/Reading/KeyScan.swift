@@ -20,8 +20,15 @@ package struct KeyScan {
   package typealias Progress = (done: Int, total: Int)
   /// Receives the progress of a scan each time its caller asks for more keys.
   @TaskLocal package static var observer: Observer<Progress>?
-  /// Returns when the reader of the caller's output wants more, so that the keys don't pile up in between.
-  @TaskLocal package static var waitForReader: (@Sendable () async -> Void)?
+  /// The reader of the caller's output. The scan waits for it, so that the keys don't pile up in between.
+  @TaskLocal package static var reader: Reader?
+
+  /// A wrapper for the same reason as ``Observer``: optimised builds crash on a bare task-local closure.
+  package final class Reader: Sendable {
+    fileprivate let waitForRoom: @Sendable () async -> Void
+
+    package init(waitForRoom: @escaping @Sendable () async -> Void) { self.waitForRoom = waitForRoom }
+  }
 
   private typealias Page = (response: RangeResponse, time: Duration)
 
@@ -108,7 +115,7 @@ package struct KeyScan {
   /// - Parameter valueBytes: a limit on the size of their values, which only a single key exceeds.
   package mutating func next(valueBytes: Int = .max) async throws(EtcdError) -> [KeyValue]? {
     reportProgress()
-    await Self.waitForReader?()
+    await Self.reader?.waitForRoom()
     if pending.isEmpty {
       guard let page = try await receive() else { return nil }
       pending = page[...]

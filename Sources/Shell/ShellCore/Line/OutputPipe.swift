@@ -37,7 +37,7 @@ struct OutputPipe: Sendable {
     context = command.context
     list = context.feedsLoop ? ItemList.current : nil
     finalOutput = if let list { list.finalOutput } else { output }
-    isPlain = finalOutput?.isPlain == true || (context.wantsAnswer && target.kind == .pipe)
+    isPlain = finalOutput?.isPlain == true || (context.wantsAnswer && target.kind == .pipe && !context.isForEtcdctl)
     let format = command.flags.given(GlobalFlags.format) ?? (isPlain ? .simple : session.format)
     printsText =
       format == .simple && command.command.needsNode && command.command.name != "get" && !effects.contains(.backsUp)
@@ -69,7 +69,9 @@ struct OutputPipe: Sendable {
     let isSkipped = effects.onlyChangesCluster && line.isFileUnwritable(with: session.variables)
     let (result, hasProgramLeft) = await runCommand(cancelledBy: canceller) {
       if isSkipped { return }
-      try await KeyScan.$waitForReader.withValue(console.waitForReader) { try await invoke(console) }
+      try await KeyScan.$reader.withValue(KeyScan.Reader { await console.waitForReader() }) {
+        try await invoke(console)
+      }
     }
     console.flush()
 
