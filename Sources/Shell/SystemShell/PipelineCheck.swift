@@ -28,7 +28,8 @@ package struct PipelineCheck: Sendable {
   ///   failure also ends the line, through SIGUSR1, because the function runs in a subshell. In a condition, a failure
   ///   that is no answer sends SIGUSR2, for a status on which etch doesn't branch.
   /// - `etch_finish STATUS FILE…` gives the pipeline a status that shows the failure to `&&`, `||` and `if`. It sends the
-  ///   signal unless the check is blind: Bash runs a trap even between starting two stages, and would skip the second.
+  ///   signal, because Bash runs a trap even between starting two stages, and would skip the second. A blind check
+  ///   can't wait for that, and nor can a pipeline in the background, which may never end.
   private static let functions = """
     trap 'exit 1' USR1; trap 'exit 126' USR2; \
     etch_begin() { etch_last=$? etch_options=$- etch_blind=; set +e; \
@@ -51,7 +52,8 @@ package struct PipelineCheck: Sendable {
     echo "$5 failed with status $1 inside a pipeline; to ignore the failure, write (PROGRAM || true)" >&2; \
     etch_signal=USR1; if etch_in condition "$4" && { [ "$1" -gt 125 ] || { [ "$1" != 1 ] && etch_in strict "$4"; }; }; \
     then etch_signal=USR2; fi; }; echo "$etch_signal" 2>/dev/null >|"$3.failed" || { [ -n "$5" ] || { etch_signal=USR2; \
-    echo "a pipeline failed, and etch needs a writable TMPDIR to handle that" >&2; }; etch_stop; }; fi; \
+    echo "a pipeline failed, and etch needs a writable TMPDIR to handle that" >&2; }; etch_stop; }; \
+    if etch_in background "$4"; then etch_stop; fi; fi; \
     [ -z "$2" ] || true 2>/dev/null >|"$2"; return "$1"; }; \
     etch_finish() { etch_status=$1; shift; for etch_file do if [ -s "$etch_file.failed" ]; then \
     IFS= read etch_signal <"$etch_file.failed"; true >|"$etch_file.failed"; etch_stop; \
@@ -136,6 +138,7 @@ package struct PipelineCheck: Sendable {
       let deciding = own.filter { !Self.printers.contains($0.name) && $0.name != "read" && $0.name != "" }
       let name = Self.shownName(of: own.map(\.decidingName))
       var allowed = isJob ? ["\(128 + SIGTERM)"] : []  // Scripts stop their own servers with `!kill`.
+      if pipeline.isInBackground || isJob { allowed.append("background") }
       if isCondition { allowed += ["condition"] + (own.last?.answersWithOne == true ? ["strict"] : []) }
       if !isLast, isPrinter[index + 1] { allowed.append("\(128 + SIGPIPE)") }
       if !isLast, !deciding.isEmpty, deciding.allSatisfy(\.isPredicate) {

@@ -77,6 +77,17 @@ struct SilentMistakeTests {
     #expect(output.text.contains("authentication failed"), "\(output)")
   }
 
+  @Test("A failure in a background pipeline is noticed although its first program is still running")
+  func backgroundPipeline() async throws {
+    let output = try await runInShell(
+      """
+      mkfifo fifo
+      etch --nodes 1 -c '!cat fifo 2> /dev/null | false | cat & wait' > /dev/null 2>&1; echo "status $?"
+      : <> fifo
+      """)
+    #expect(output.text == "status 1\n", "\(output)")
+  }
+
   @Test("A member without a leader replaces only a snapshot that is no newer")
   func staleSnapshot() async throws {
     let output = try await runInShell(
