@@ -60,6 +60,15 @@ extension TestExpression.Comparison {
   }
 }
 
+extension ArraySlice<UInt8> {
+  /// True for `/t/sys/` and `sys`, with or without a final slash.
+  fileprivate func hasLastSegments(_ text: Self) -> Bool {
+    let slash = DirectoryPath.separator
+    let end = [slash] + text.dropLast(text.last == slash ? 1 : 0)
+    return end.count > 1 && dropLast(last == slash ? 1 : 0).reversed().starts(with: end.reversed())
+  }
+}
+
 extension Word {
   /// A stored value may end in newlines, which Bash's `$(…)` would have dropped.
   fileprivate var operand: ArraySlice<UInt8> {
@@ -82,7 +91,14 @@ extension Word {
       guard text.bytes.last != DirectoryPath.separator, !text.hasListedName(at: 0) else { continue }
       throw .badArguments(
         "a listed directory ends in /, so it never equals this text",
-        remedy: "compare its last name, as in \"$(basename \"$NAME\")\", or add the slash", at: text)
+        remedy: "compare its last name, as in \"$(basename \"$NAME\")\", or write its full name, with the final slash",
+        at: text)
+    }
+    for (name, text) in [(self, other), (other, self)] where name.hasListedName(at: 0) && !text.hasListedName(at: 0) {
+      guard name.operand.hasLastSegments(text.operand) else { continue }
+      throw .badArguments(
+        "a listing gives the full name \(name.shown), which doesn't equal this short one",
+        remedy: "write the full name, or compare the last name, as in \"$(basename \"$NAME\")\"", at: text)
     }
     return operand == other.operand
   }

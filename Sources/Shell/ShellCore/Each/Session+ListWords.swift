@@ -99,11 +99,14 @@ extension Line {
       let keepsOutput =
         source.context.streams.output == .unchanged && [nil, .pipe].contains(source.redirection?.output?.kind)
       if source.command.listsItems?(source.flags) == true, sole.kind.pasted == nil, keepsOutput { return sole.line }
-      let printsBareLines = source.flags.typed.contains { ["only-matching", "no-filename"].contains($0.name) }
+      let printsBareLines = source.flags.typed.contains { $0.name == "no-filename" }
       if source.command.name == "grep", source.command.listsItems?(source.flags) == false, !printsBareLines,
         source.redirection == nil
       {
-        throw .badArguments("the list would have keys joined to their lines", remedy: "add -l", at: source.words.first)
+        throw .badArguments(
+          "the list would have keys joined to their lines",
+          remedy: "add -l for the keys, or --no-filename for the lines; to search files, write `env grep`",
+          at: source.words.first)
       }
       let readsRange =
         source.words.count > 1 || source.command.flags.contains { $0.role == .scope && source.flags.isGiven($0) }

@@ -33,6 +33,9 @@ package struct HeldWrites {
       reportSkipped(parsed.command.name)
       return true
     }
+    if parsed.context.decidesBranch, parsed.command.group == .auth, script.skippedSteps.hasAuthChanges {
+      throw unknownCourse("the answer of \(parsed.command.name)", at: parsed.words.first)
+    }
     for file in parsed.filesToRead {
       if script.skippedSteps.writes(file.text) { throw skippedFileError(file.shown, at: file) }
       if script.skippedSteps.hasPrograms { try warnOfStaleFile(file.shown, at: file) }

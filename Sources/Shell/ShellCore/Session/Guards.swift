@@ -148,7 +148,7 @@ package struct Guards {
     let hasVariables = parsed.words.indices.contains {
       !parsed.words[$0].valueParts.isEmpty || parsed.words[$0].origin == .variable
     }
-    let followsCD = !viewpoint.directory.isEmpty || (parsed.words.count < 2 && session.isDirectoryInDoubt)
+    var followsCD: Bool { !viewpoint.directory.isEmpty || (parsed.words.count < 2 && session.isDirectoryInDoubt) }
     guard hasVariables || !parsed.flags.isEmpty || followsCD else { return }
     if mayWrite { try checkRange(of: parsed) }
     if mayWrite, parsed.command.listsItems != nil { try checkSearch(of: parsed) }

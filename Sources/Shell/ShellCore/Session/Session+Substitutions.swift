@@ -124,6 +124,7 @@ extension Session {
         isPattern ? !SystemCalls.paths(matching: word.text).isEmpty : Self.hasLocalData(at: word.text)
       else { continue }
       let name = word.text == "." ? viewpoint.directory : resolved.bytes
+      if isPattern, expandsPatterns(in: parsed.context) { continue }
       let prefix = Data(name.last == DirectoryPath.separator ? name.dropLast() : name[...])
       let request = RangeRequest(KeyRange(prefix: prefix), at: viewpoint.revision) { $0.countOnly = true }
       // The command reports any other failure itself.

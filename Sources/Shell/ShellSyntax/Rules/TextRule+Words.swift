@@ -35,7 +35,8 @@ extension TextRule {
     let word = words[index]
     guard word.template == nil, word.hasOtherDollar else { return nil }
     let isTag = word.variableParts.contains { part in
-      String(decoding: word.bytes[part], as: UTF8.self).contains(/[A-Za-z][:_-]\$([1-9]|\{[1-9]\})($|[^\w.,])| \$\?$/)
+      String(decoding: word.bytes[part], as: UTF8.self).contains(
+        /[A-Za-z}]\d*[:_-]v?\$([1-9]|\{[1-9]\})(?!\w|[.,]\d)|[ =]\$\?$/)
     }
     if isTag, word.origin != .hereDocument, !word.isJSONWithVariables { return .specialParameter(at: word) }
     let hasClauses = [.requests, .comparisons].contains(site.command.command?.syntax)

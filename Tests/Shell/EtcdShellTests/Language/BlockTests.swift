@@ -207,6 +207,9 @@ struct BlockTests {
     ("if get /a; then !echo found; rm -f a; fi", "could be the system's"), ("get /a; !true && rm -f a", "`command rm`"),
     ("if get /a | grep -q o && [ -z \"$(ls /t)\" ]; then del /a; fi", "`env ls`"),
     ("put /a {\"port\": $(get /n)}", "no $(…)"),
+    ("for t in $(ls /t); do [ $t = a/ ] || rm -r $t; done", "full name /t/a/"),
+    ("cd /t/a\nfor k in $(ls); do [ $k = x ] || rm $k; done", "full name /t/a/x"),
+    ("put /a \"backup-$1.json\"", "-v NAME"),
     ("i=1\nput /a ${a[i]}", "no arrays"),
     ("l=$(ls /t | each t keys $t --exclude y)\nfor k in $l; do del $k; done", "put the listing into the loop"),
     ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
@@ -222,6 +225,8 @@ struct BlockTests {
     #expect(try await ScriptCase("n=$(!seq 2)\nput \"/x/$n\" $n").changes == ["/x/1\n2=1\n2"])
     let text = try await ScriptCase("put /p \"costs $5, or $5-$9\"\nput /r \"/new/$1x\"\nput '/k|head' 'api:$1'")
     #expect(text.changes == ["/k|head=api:$1", "/p=costs $5, or $5-$9", "/r=/new/$1x"], "\(text)")
+    let full = try await ScriptCase("for k in $(keys /t/); do [ $k = /t/a/x ] || [ $k = none ] || del $k; done")
+    #expect(full.changes == ["-/t/b/x"], "\(full)")
     let programs = try await ScriptCase("! true\nif get /a; then\n!true && rm -f absent\n!true; echo x; fi")
     #expect(programs.status == 0, "\(programs)")
     let piped = try await ScriptCase("if ! get /a | grep -qx one; then del /a; fi") { $0.format = .json }
@@ -275,6 +280,7 @@ struct BlockTests {
     let locked = try await preview(
       "until put /l 1 --if-absent; do sleep 1; done\nuntil v=$(get /l); do sleep 1; done\nput /c $v")
     #expect(locked.status == 0 && locked.errors.contains("create 2 keys"), "\(locked)")
+    try await preview("role add r\nif role get r; then put /c 1; fi").expectRefusal("cannot know")
     try await preview("until v=$(get /none); do sleep 1; done\nput /a $v").expectRefusal("when the loop ends")
     let piped = "if get /a | grep -q o; then put /c 1; fi"
     #expect(try await preview(piped, runsPipes: true).errors.contains("create 1 key"))
