@@ -71,7 +71,7 @@ extension FlagSpelling {
     Self("-mmin -mtime", of: "find", .advice("at the prompt, use `diff --prefix PREFIX 5m` to see recent changes")),
     Self(
       "-delete", of: "find",
-      .advice("use `rm` with a pattern for each depth, as in `rm /tmp/lock* /tmp/*/lock*`; it asks before it deletes")),
+      .advice("use `rm` with a pattern, as in `rm /tmp/**/lock*`; it asks before it deletes")),
     Self("-exec", of: "find", .advice("pass a pattern to the command, as in `get /app/*/port` or `rm /tmp/lock*`")),
     Self("-path", of: "find", .advice("use `keys PATTERN`, in which * also matches slashes")),
     Self("-d", of: "tree", .advice("use `du DIRECTORY` to see directories, or limit the depth with `tree -L DEPTH`")),

@@ -143,6 +143,7 @@ package struct BlockReader {
     if position != .line { command.mayBeGenerated = false }
     if let end = try endOfCommand(in: words) {
       let last = words[end]
+      if open.isEmpty { try refuseCutValue(in: words, endingAt: end) }
       command.words = Array(words[...end])
       command.isBackground = false
       command.hasGluedComment = false
@@ -167,6 +168,18 @@ package struct BlockReader {
     pieces.append(.command(command))
     if let rest { pieces.append(.separator(.semicolon, rest.words[0])) }
     return rest
+  }
+
+  /// Throws for `put /dsn Server=db; Database=app`, where the assignments are probably the rest of the value.
+  private func refuseCutValue(in words: ArraySlice<Word>, endingAt end: Int) throws(ShellError) {
+    let rest = words[(end + 1)...]
+    guard words[end].endsInSemicolon, !words[end].isKeyword(";"), words[end].quotedSource == nil, !rest.isEmpty,
+      rest.allSatisfy({ $0.isAssignment && $0.expansions.isEmpty }),
+      ["put", "set", "mk", "update"].contains(innermostCommand(in: words[...end]).command?.name)
+    else { return }
+    throw .badArguments(
+      "this ; could end the command or be a part of its value",
+      remedy: "quote the whole value, or begin a new line for the assignment", at: words[end])
   }
 
   /// Throws for `get $k; !echo found; rm $k`. Among etch's commands, this `rm` looks like one, but would delete a file.

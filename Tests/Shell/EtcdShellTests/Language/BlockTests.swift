@@ -210,6 +210,7 @@ struct BlockTests {
     ("for t in $(ls /t); do [ $t = a/ ] || rm -r $t; done", "full name /t/a/"),
     ("cd /t/a\nfor k in $(ls); do [ $k = x ] || rm $k; done", "full name /t/a/x"),
     ("put /a \"backup-$1.json\"", "-v NAME"),
+    ("put /a Server=db; User=sa; Database=app", "quote the whole value"),
     ("i=1\nput /a ${a[i]}", "no arrays"),
     ("l=$(ls /t | each t keys $t --exclude y)\nfor k in $l; do del $k; done", "put the listing into the loop"),
     ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
@@ -227,6 +228,8 @@ struct BlockTests {
     #expect(text.changes == ["/k|head=api:$1", "/p=costs $5, or $5-$9", "/r=/new/$1x"], "\(text)")
     let full = try await ScriptCase("for k in $(keys /t/); do [ $k = /t/a/x ] || [ $k = none ] || del $k; done")
     #expect(full.changes == ["-/t/b/x"], "\(full)")
+    let assigned = try await ScriptCase("put /b 1; n=$((1 + 1))\nput /c $n; m=3; put /d $m")
+    #expect(assigned.changes == ["/b=1", "/c=2", "/d=3"], "\(assigned)")
     let programs = try await ScriptCase("! true\nif get /a; then\n!true && rm -f absent\n!true; echo x; fi")
     #expect(programs.status == 0, "\(programs)")
     let piped = try await ScriptCase("if ! get /a | grep -qx one; then del /a; fi") { $0.format = .json }
