@@ -43,15 +43,16 @@ struct InputMeterTests {
 
   @Test(
     "Output waits for a slow program instead of filling the memory", .limitsMemory,
-    arguments: TestTier.sample(["get --prefix /", "export /", "snapshot save -"], every: 3))
+    arguments: TestTier.sample(["get --prefix /", "export /", "snapshot save -", "source reads"], every: 3))
   func slowReader(command: String) async throws {
     let output = try await runInShell(
       """
       head -c 1000000 /dev/zero | tr '\\0' x > value
       seq 200 | sed 's|.*|put /& < value|' > fill
+      seq 200 | sed 's|.*|get /&|' > reads
       etch --nodes 1 -f fill -- sh -c "ulimit -d 220000; etch -c '\(command) | { sleep 5; wc -c; }'" | tail -n 1
       """)
-    #expect(Int(output.text.filter(\.isNumber)) ?? 0 > 200_000_000, "\(output)")
+    #expect(Int(output.text.filter(\.isNumber)) ?? 0 >= 200_000_000, "\(output)")
   }
 
   struct Layout: CustomTestStringConvertible {

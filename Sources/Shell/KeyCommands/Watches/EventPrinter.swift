@@ -39,6 +39,7 @@ struct EventPrinter: Sendable {
   }
 
   func show(_ response: WatchResponse) async throws {
+    await invocation.console.waitForReader()
     if response.canceled { try await invocation.showEnd(ofWatch: response) }
     if response.startsNewHistory { return informOfNewHistory(after: response.header.revision) }
     if invocation.feedsTextTool {  // The output is piped to a program such as grep.

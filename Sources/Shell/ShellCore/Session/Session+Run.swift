@@ -115,6 +115,8 @@ extension Session {
     if settings.treatsWarningsAsErrors { try checkLateWarning() }
     try await checkCluster(before: parsed, mayWrite: mayWrite, settings)
 
+    // A script that is piped to a program must not run far ahead of it.
+    if let output, output.isRedirected { await output.waitForReader() }
     let console = output ?? console
     let page = output == nil && isPaged(parsed, settings) ? Page(on: console) : nil
     // Make writes conditional on the script's locks, if it has any. Other commands get a client that can't write.

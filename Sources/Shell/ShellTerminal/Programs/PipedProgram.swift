@@ -55,6 +55,8 @@ package final class PipedProgram: Sendable {
 
   package func write(_ bytes: [UInt8]) {
     guard let input else { return }
+    // The caller's buffer may have a much larger capacity, which would stay allocated.
+    let bytes = bytes.withUnsafeBytes { [UInt8]($0) }
     // The rest is lost if the program has exited.
     queuedByteCount.add(bytes.count, ordering: .relaxed)
     queue.async { [self] in
