@@ -61,12 +61,16 @@ struct PromptInterpreterTests {
     "p=x; put /db/password $p", "# put /db/password x", "put /a 1 # password=x",
     "for p in x y; do put /db/password $p; done", "for password in x; do echo; done",
     "for u in joe:x; do user add $u; done", "cd /db;put password x", "ls&&user add joe:x",
+    "for k in $(find password); do put $k x; done", #"get /db | jq '.password = "x"'"#,
     "if get a | grep -q b; then put /db/password x; fi", "while [ $password != x ]; do sleep 1; done",
   ])
   func secretsStayOutOfTheHistory(line: String) {
     let translator = Translator(table: .standard)
     #expect(Entry(line, translator, directory: []).holdsSecret)
-    for plain in ["cd /app && put db x # for now", "for k in a b; do\n  get /$k/password || put /$k/port 1\ndone"] {
+    for plain in [
+      "get /db | jq .password", "for k in $(find password); do get $k; done", "cd /app && put db x # for now",
+      "for k in a b; do\n  get /$k/password || put /$k/port 1\ndone",
+    ] {
       #expect(!Entry(plain, translator, directory: []).holdsSecret)
     }
   }
@@ -95,7 +99,7 @@ struct PromptInterpreterTests {
       ("rm -f k", "does not take -f"),
       ("delete k", "`del KEY` instead of `delete KEY`"), ("cp k{,.bak}", "braces"), ("redo", "revert KEY"),
       ("wal dump data", "--replay DATA-DIR"), ("drain m1", "move-leader"),
-      ("undo --list", "undo --dry-run"), ("find /tmp -name 'lock*' -delete", "rm /tmp/lock*"),
+      ("undo --list", "undo --dry-run"), ("find /tmp -name 'lock*' -delete", "rm /tmp/**/lock*"),
       ("keys | xargs -n 1 del", "| each NAME del"), ("cat k|jq .a", "add spaces around the |"),
       ("get k| jq .a", "add spaces around the |"),
       ("health --watch", "every 2s"), ("sed -i s/1/2/ k", "help each"),

@@ -80,6 +80,12 @@ package struct SecretFinder {
   package func holdsSecret(_ call: Call) -> Bool {
     secrets(in: call).contains { part, secrets in
       let words = part.words
+      // `get /db | jq '.password = "x"'` is how an edit is tried out.
+      if let output = part.command.redirections.output, !output.sign.isFromAlias,
+        holdsSecret(inSystemLine: Item(Word(output.line.text), at: 0))
+      {
+        return true
+      }
       return secrets.contains { $0.index >= part.leadingWords.count || !words[$0.index].isFromAlias }
     }
   }
@@ -141,7 +147,13 @@ package struct SecretFinder {
     if values.contains(where: hasSecretInExpansion) { return true }
     let spellings = ["${\(name)}", "$" + name].map { Array($0.utf8) }
     let users = commands.filter { $0.words.contains { spellings.contains(where: $0.bytes.contains) } }
-    return values.contains { value in
+    // The items of a listing are judged by the words that select them, as in `$(find password)`.
+    let selectors = values.filter { !$0.expansions.isEmpty }.flatMap { value in
+      value.bytes.split(whereSeparator: " ()".utf8.contains).map(Array.init).filter(Secrets.isSecretName).map {
+        Word($0)
+      }
+    }
+    return (values + selectors).contains { value in
       if value.mayHaveVariables { return false }
       // A variable is never a secret itself, so try the text in its place.
       func filled(_ word: Word) -> Word {

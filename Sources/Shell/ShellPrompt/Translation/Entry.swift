@@ -37,7 +37,7 @@ struct Entry: Sendable {
     }
     let hasSecretComment = comments.contains { finder.holdsSecret(String($0)) }
     // `cd /db;put password x` fails, but was meant as two commands.
-    let hasGluedSecret = line.matches(of: /(;|&&)(?=[a-z])/).prefix(8).contains {
+    let hasGluedSecret = line.matches(of: /(;|&&|\|\|)(?=[A-Za-z])/).prefix(8).contains {
       finder.holdsSecret(String(line[$0.range.upperBound...]))
     }
     if passesSecret || hasSecretComment || hasGluedSecret
