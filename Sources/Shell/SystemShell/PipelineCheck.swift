@@ -41,7 +41,7 @@ package struct PipelineCheck: Sendable {
     etch_ask() { etch_call "$@" && etch_note "$1" 0 || etch_note "$1" "$?"; }; \
     etch_in() { case " $2 " in *" $1 "*) return 0;; esac; return 1; }; \
     etch_left() { if [ -n "$etch_blind" ]; then ! (echo) 2>/dev/null; else [ ! -s "$1" ]; fi; }; \
-    etch_stop() { [ -z "$etch_signal" ] || kill -"$etch_signal" "$$"; }; \
+    etch_stop() { [ -z "$etch_signal" ] || kill -"$etch_signal" "$$" 2>/dev/null; }; \
     etch_end() { etch_answer=$etch_blind; \
     [ ! -s "$3.answer" ] || { IFS= read etch_answer <"$3.answer"; true >|"$3.answer"; }; \
     if [ -z "$3" ] || [ "$1" = 0 ]; then :; \

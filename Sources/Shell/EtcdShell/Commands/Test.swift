@@ -86,6 +86,11 @@ extension Word {
   }
 
   fileprivate func isSameText(as other: Word) throws(ShellError) -> Bool {
+    // `[ "${k#/t/sys/}" = "$k" ]` tests for a prefix.
+    let trimsPrefix = [self, other].contains { $0.quotedSource?.contains(UInt8(ascii: "#")) == true }
+    if trimsPrefix, hasListedName(at: 0) != other.hasListedName(at: 0), !valueParts.isEmpty, !other.valueParts.isEmpty {
+      return operand == other.operand
+    }
     for (directory, text) in [(self, other), (other, self)] where directory.endsInListedDirectory {
       // Two names of a listing may be a key and a directory.
       guard text.bytes.last != DirectoryPath.separator, !text.hasListedName(at: 0) else { continue }
@@ -98,7 +103,7 @@ extension Word {
       guard name.operand.hasLastSegments(text.operand) else { continue }
       throw .badArguments(
         "a listing gives the full name \(name.shown), which doesn't equal this short one",
-        remedy: "write the full name, or compare the last name, as in \"$(basename \"$NAME\")\"", at: text)
+        remedy: "write the full name", at: text)
     }
     return operand == other.operand
   }

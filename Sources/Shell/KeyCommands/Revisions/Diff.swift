@@ -17,7 +17,8 @@ extension Command {
   static let exitCodeFlag = Flag.bool("exit-code", "exit with status 4 if there are differences")
 
   package static let diff = Command(
-    "diff", group: .revisions, summary: "Compares keys across revisions or against a backup", no: .marked,
+    "diff", group: .revisions, summary: "Compares keys across revisions or against a backup",
+    no: .marked.onlyIfAsked(without: "exit-code"),
     parameters: [
       Parameter("key", .pastKey, .reads, optional: true), Parameter("from", .revision, .readsOne, optional: true),
       Parameter("to", .revision, .readsOne, optional: true),

@@ -9,7 +9,8 @@ import ShellOutput
 
 extension Command {
   package static let grep = Command(
-    "grep", group: .navigation, summary: "Searches values for lines that match a pattern", no: .marked,
+    "grep", group: .navigation, summary: "Searches values for lines that match a pattern",
+    no: .marked.onlyIfAsked(without: "quiet"),
     parameters: [
       Parameter("pattern", .text).naming(.phrase), Parameter("directory", .directory, .reads, optional: true),
     ],

@@ -11,7 +11,7 @@ extension Command {
 
   package static let txn = Command(
     "txn", group: .keys, summary: "Compares keys, then reads and writes in one atomic step",
-    no: .marked { !$0.context.isForEtcdctl },
+    no: .marked { !$0.context.isForEtcdctl }.onlyIfAsked(),
     parameters: [Parameter("request", .text, optional: true, repeated: true)],
     flags: [interactive.flag] + Plan.flags,
     details: """

@@ -88,7 +88,13 @@ extension Binder {
       sample = try line.validCommand()
     } catch var error {
       isVariableMissing = line.failsForAnyValues(with: error)
-      if let separator = Separator(among: body.words), separator.kind == .and || separator.kind == .semicolon {
+      if Separator(among: body.words) != nil, body.words.contains(where: { $0.text.hasSuffix("/dev/null") }) {
+        error = .badArguments(
+          "`each` runs one command, which ends with its /dev/null",
+          remedy:
+            "remove `|| exit`, as an error stops the script anyway; for anything else, write `for NAME in $(LIST); do …; done`",
+          at: body.words[0])
+      } else if let separator = Separator(among: body.words), separator.kind == .and || separator.kind == .semicolon {
         error.remedy = "`each` runs one command; for several, write `for NAME in $(LIST); do …; done`"
       } else if table.beginsCommand(name), !table.beginsCommand(body.words[0].text) {
         throw .loopUsage(at: body.words[0])  // As in `each del $k`.

@@ -74,7 +74,8 @@ struct Binder {
     }
     if !simple.redirections.isEmpty {
       parsed.redirection = try redirection(of: simple, editing: command.syntax == .program ? { $0 } : editing)
-      parsed.context.feedsFile = parsed.systemLine?.writesFile == true
+      parsed.context.feedsFile =
+        parsed.systemLine.map { $0.writesFile || $0.commands.contains { $0.name == "tee" } } == true
     }
     parsed.context.streams = simple.streams
     if command.syntax == .program { try convertToSystemLine(&parsed, using: programVariables) }
@@ -86,6 +87,7 @@ struct Binder {
       let isStrict = statement.position != .line || command.name == "echo"
       let isPipedCondition = statement.position == .condition && !parsed.command.runsSystemLine
       if !statement.isForBash {
+        record(parsed.branchMistake(isCondition: statement.position == .condition))
         record(
           line.mistake(reachingInto: variables, table, isStrict: isStrict, isPipedCondition: isPipedCondition, at: word)
         )
@@ -246,7 +248,8 @@ struct Binder {
         remedy: "end the line with ` | put KEY`, without a value", at: put.words.last)
     }
     if source.command.name == "echo", source.redirection == nil {
-      throw .badArguments("`put` takes a text as its argument", remedy: "write `put KEY VALUE`", at: simple.words[0])
+      throw .badArguments(
+        "`put` needs no `echo`", remedy: "give the text as an argument: `put KEY VALUE`", at: simple.words[0])
     }
     guard source.command.runsSystemLine || source.command.effects == .readsKeys || source.command.name == "echo" else {
       throw .badArguments(

@@ -68,7 +68,7 @@ extension SystemLine {
         "\(subject) would run in the system shell, which cannot reach the script",
         cause: "everything after !, | or > goes to that shell", remedy: remedy, at: word)
     }
-    for command in outline.commands {
+    for (index, command) in outline.commands.enumerated() {
       let name = command.name
       if command.isSubstituted, table.beginsCommand(name), !variables.findsProgramOrBuiltin(name),
         command.call.first?.bareWord == name
@@ -82,7 +82,13 @@ extension SystemLine {
         return refusal("`\(name)`", remedy: "for keys, use a second `if`; for files, write `env \(name)`")
       }
       if command.isInSubshell || command.isInLoop { continue }
-      let status = command.call.dropFirst().first?.text ?? (command.separator == "&&" ? "0" : "")
+      // A bare `exit` has the status of the command before it.
+      let followsSuccess =
+        command.separator == "&&"
+        || (command.separator == ";"
+          && ["echo", "printf"].contains(outline.commands[..<index].last { !$0.isSubstituted }?.name))
+      var status = command.call.dropFirst().first?.text ?? ""
+      if followsSuccess, status == "" || status == "$?" { status = "0" }
       let maySucceed = status == "0" || (isStrict && Int(status) == nil && command.separator != "||")
       if name == "break" || name == "continue" || (name == "exit" && maySucceed) { return refusal("`\(name)`") }
       guard command.call.isEmpty, futileCommand == nil,

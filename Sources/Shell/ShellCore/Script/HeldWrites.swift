@@ -33,7 +33,8 @@ package struct HeldWrites {
       reportSkipped(parsed.command.name)
       return true
     }
-    if parsed.context.decidesBranch, parsed.command.group == .auth, script.skippedSteps.hasAuthChanges {
+    if parsed.context.decidesBranch, let account = parsed.account, script.skippedSteps.changedAccounts.contains(account)
+    {
       throw unknownCourse("the answer of \(parsed.command.name)", at: parsed.words.first)
     }
     for file in parsed.filesToRead {

@@ -8,8 +8,8 @@ package struct SkippedSteps: Sendable {
   package private(set) var count = 0
   /// True if a skipped step was an external program, which may write any file.
   package private(set) var hasPrograms = false
-  /// True if a skipped step would have changed users or roles.
-  private(set) var hasAuthChanges = false
+  /// The users and roles that a skipped step would have changed.
+  private(set) var changedAccounts: Set<Substring> = []
   /// True if a skipped step was to give a list or a stored value.
   var isResultUnknown = false
   /// True if a skipped line had more than checks and filters that write no file.
@@ -24,7 +24,7 @@ package struct SkippedSteps: Sendable {
   package mutating func add(_ parsed: CommandTable.Parsed, _ variables: Variables) {
     if parsed.command.runsSystemLine { add(SystemLine(parsed.words[0].text), variables) } else { count += 1 }
     if let line = parsed.redirection?.output?.line { recordEffects(of: line, variables) }
-    if parsed.command.group == .auth { hasAuthChanges = true }
+    if let account = parsed.account { changedAccounts.insert(account) }
     let effects = parsed.effects
     if effects.contains(.writesFiles) { paths.formUnion(parsed.files.map { resolvedPath($0.text) }) }
     hasPrograms = hasPrograms || effects.contains(.runsPrograms)
@@ -54,6 +54,9 @@ package struct SkippedSteps: Sendable {
 }
 
 extension CommandTable.Parsed {
+  /// The user or role that the command is about, without a password.
+  var account: Substring? { command.group == .auth ? words.first?.text.prefix { $0 != ":" } : nil }
+
   /// The files that the command names, as words and in flags.
   package var files: [Word] {
     let inArguments = zip(command.parameters, words).compactMap { parameter, word in

@@ -211,6 +211,7 @@ package struct Variables: Sendable {
 
   /// The names in each `$NAME`, `${NAME…}` and `${#NAME}`.
   private static func names(in line: String) -> Set<String> {
+    let line = line.replacing(/\b(env\.|ENV\.|printenv +)/.wordBoundaryKind(.simple), with: "$")  // Programs read them too.
     let texts = line.utf8.split(separator: UInt8(ascii: "$"), omittingEmptySubsequences: false).dropFirst()
     return Set(
       texts.map { text in

@@ -11,12 +11,21 @@ package struct No: Sendable {
   let applies: @Sendable (CommandTable.Parsed) -> Bool
   /// Recognises it among the errors that don't have `isNo` yet.
   let matches: @Sendable (any Error) -> Bool
+  /// Tells whether a line succeeds despite this answer, unless etch itself branches on it.
+  var needsAsking: @Sendable (CommandTable.Parsed) -> Bool = { _ in false }
 
   /// The command sets `isNo` on the error.
   package static let marked = marked { _ in true }
 
   package static func marked(if applies: @escaping @Sendable (CommandTable.Parsed) -> Bool) -> No {
     No(applies: applies) { _ in false }
+  }
+
+  /// For a command that reports its "no" as a result, unless it has one of these flags.
+  package func onlyIfAsked(without flags: String...) -> No {
+    var no = self
+    no.needsAsking = { parsed in !parsed.flags.typed.contains { flags.contains($0.name) } }
+    return no
   }
 
   package static func etcd(_ kind: EtcdError) -> No {

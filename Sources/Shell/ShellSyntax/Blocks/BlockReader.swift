@@ -143,7 +143,7 @@ package struct BlockReader {
     if position != .line { command.mayBeGenerated = false }
     if let end = try endOfCommand(in: words) {
       let last = words[end]
-      if open.isEmpty { try refuseCutValue(in: words, endingAt: end) }
+      try refuseCutValue(in: words, endingAt: end)
       command.words = Array(words[...end])
       command.isBackground = false
       command.hasGluedComment = false
@@ -173,9 +173,17 @@ package struct BlockReader {
   /// Throws for `put /dsn Server=db; Database=app`, where the assignments are probably the rest of the value.
   private func refuseCutValue(in words: ArraySlice<Word>, endingAt end: Int) throws(ShellError) {
     let rest = words[(end + 1)...]
-    guard words[end].endsInSemicolon, !words[end].isKeyword(";"), words[end].quotedSource == nil, !rest.isEmpty,
-      rest.allSatisfy({ $0.isAssignment && $0.expansions.isEmpty }),
-      ["put", "set", "mk", "update"].contains(innermostCommand(in: words[...end]).command?.name)
+    let last = words[end]
+    guard last.endsInSemicolon, !last.isKeyword(";"), !rest.isEmpty, rest.allSatisfy(\.isAssignment),
+      !"\"'$".utf8.contains((last.quotedSource ?? last.bytes)[0])
+    else { return }
+    // `put /a 1; changed=1` is usual in a block, and `put /a 1; n=$((n + 1))` anywhere.
+    let looksLikeField = last.bytes.contains(where: "=/".utf8.contains)
+    let name =
+      ["etcdctl", "etch"].contains(words[words.startIndex].text)
+      ? words.dropFirst().first { $0.text == "put" }?.text : innermostCommand(in: words[...end]).command?.name
+    guard looksLikeField || (open.isEmpty && rest.allSatisfy(\.expansions.isEmpty)),
+      ["put", "set", "mk", "update"].contains(name)
     else { return }
     throw .badArguments(
       "this ; could end the command or be a part of its value",

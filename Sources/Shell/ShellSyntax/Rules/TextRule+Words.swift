@@ -10,7 +10,7 @@ extension TextRule {
     }
     let fix =
       Operator(rawValue: sign) == nil || words[index].bytes.starts(with: ">&".utf8)
-      ? "etch has only >/dev/null, 2>/dev/null and >&2, as a command's last words; move it"
+      ? "etch has only `> FILE`, and a final >/dev/null, 2>/dev/null or >&2; write one of those"
       : "add a space after the \(sign)"
     return .badArguments(
       "the \(sign) at the start of this argument would be text, and not a \(sign == "|" ? "pipe" : "redirection")",
@@ -203,7 +203,7 @@ extension Word {
   var attachedOperator: String? {
     guard origin == .bare, endsBare, mayBeginWithOperator else { return nil }
     let text = text
-    if ["1>", "2>", "&>"].contains(where: text.hasPrefix) { return "2>" }  // It stands for all three.
+    if let sign = ["1>", "2>", "&>"].first(where: text.hasPrefix) { return sign }
     guard let sign = ["<", "|", ">>", ">"].first(where: text.hasPrefix), sign != "<" || !text.contains(">"),
       let next = text.dropFirst(sign.count).first
     else { return nil }

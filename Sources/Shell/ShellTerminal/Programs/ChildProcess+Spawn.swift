@@ -48,8 +48,8 @@ extension ChildProcess {
     var spawner = ProcessSpawner()
     spawner.environment = environment
     spawner.keptDescriptors = InheritedDescriptors.all
-    // A shell can't trap a signal that it inherits as ignored, and this one reports a failure within a pipeline.
-    spawner.restoredSignals.append(SIGUSR1)
+    // A shell can't trap a signal that it inherits as ignored, and these report a failure within a pipeline.
+    spawner.restoredSignals += [SIGUSR1, SIGUSR2]
     switch input {
     case .own: break
     case .nothing: spawner.redirections.append((STDIN_FILENO, .emptyInput))

@@ -79,7 +79,7 @@ struct BlockTests {
       ("for k in $(get --prefix /t); do del $k; done", "--keys-only"), ("if true; then txn; fi", "further lines"),
       ("if txn put /b 1; then del /a; fi", "new line"), ("if true; then put /b x$1; fi", "special param"),
       ("if true; then put /b a;b; fi", "unquoted ;"), ("echo a > out.txt b", "only one file"),
-      ("echo >&2 a", "last words"), ("echo -e a", "only the option -n"), ("set +e", "keep-going"),
+      ("echo >&2 a", "a final >/dev/null"), ("echo -e a", "only the option -n"), ("set +e", "keep-going"),
       ("n=0; get /a | grep -q o && n=1", "cannot reach"), ("!true && exit 0", "cannot reach"),
       ("for i in 1; do !false || continue; done", "cannot reach"), ("!echo $(get /a)", "cannot reach"),
       ("if ! get /a | grep -q x && [ 1 = 2 ]; then del /a; fi", "whole list"),
@@ -211,6 +211,15 @@ struct BlockTests {
     ("cd /t/a\nfor k in $(ls); do [ $k = x ] || rm $k; done", "full name /t/a/x"),
     ("put /a \"backup-$1.json\"", "-v NAME"),
     ("put /a Server=db; User=sa; Database=app", "quote the whole value"),
+    ("if get /none | grep -q x || true; then del /a; fi", "`elif`"),
+    ("diff /a /n > f || exit 1\ndel /a", "would be lost"),
+    ("if grep z /t | head -1; then del /a; fi", "would be lost"),
+    ("if txn if value(/a) = x then put /b 1 | cat\nthen del /a; fi", "would be lost"),
+    ("!false || { echo no; exit; }\ndel /a", "`exit` would run"), ("e=\nget --prefix /t/$e | tee f", "empty"),
+    ("for t in a; do\nput /$t Server=\"$t\"; Database=${DB:-app}\ndone", "quote the whole value"),
+    ("etcdctl put /a text/html; charset=utf-8", "quote the whole value"),
+    ("keys /t/ | each k del $k > /dev/null || exit 1", "remove `|| exit`"),
+    ("v=$(!head -c 100000 /dev/zero | tr '\\0' x)\n!printenv v", "cannot pass"),
     ("i=1\nput /a ${a[i]}", "no arrays"),
     ("l=$(ls /t | each t keys $t --exclude y)\nfor k in $l; do del $k; done", "put the listing into the loop"),
     ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
@@ -230,6 +239,15 @@ struct BlockTests {
     #expect(full.changes == ["-/t/b/x"], "\(full)")
     let assigned = try await ScriptCase("put /b 1; n=$((1 + 1))\nput /c $n; m=3; put /d $m")
     #expect(assigned.changes == ["/b=1", "/c=2", "/d=3"], "\(assigned)")
+    let answered = try await ScriptCase(
+      """
+      if grep 1 /t | grep -q /t/a && true; then put /b 1; fi
+      if true || get /none | grep -q x; then put /c 1; changed=1
+      fi
+      !true || { echo no; exit 1; }
+      for k in $(keys /t/); do if [ "${k#/t/a/}" = "$k" ]; then del $k; fi; done
+      """)
+    #expect(answered.changes == ["/b=1", "/c=1", "-/t/b/x"], "\(answered)")
     let programs = try await ScriptCase("! true\nif get /a; then\n!true && rm -f absent\n!true; echo x; fi")
     #expect(programs.status == 0, "\(programs)")
     let piped = try await ScriptCase("if ! get /a | grep -qx one; then del /a; fi") { $0.format = .json }
@@ -284,6 +302,7 @@ struct BlockTests {
       "until put /l 1 --if-absent; do sleep 1; done\nuntil v=$(get /l); do sleep 1; done\nput /c $v")
     #expect(locked.status == 0 && locked.errors.contains("create 2 keys"), "\(locked)")
     try await preview("role add r\nif role get r; then put /c 1; fi").expectRefusal("cannot know")
+    #expect(try await preview("role get r || role add r\nrole get q || role add q").status == 0)
     try await preview("until v=$(get /none); do sleep 1; done\nput /a $v").expectRefusal("when the loop ends")
     let piped = "if get /a | grep -q o; then put /c 1; fi"
     #expect(try await preview(piped, runsPipes: true).errors.contains("create 1 key"))
