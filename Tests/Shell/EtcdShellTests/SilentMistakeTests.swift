@@ -88,6 +88,20 @@ struct SilentMistakeTests {
     #expect(output.text == "status 1\n", "\(output)")
   }
 
+  @Test("A program in a typed $(…) reads the terminal")
+  func typedInput() throws {
+    let folder = TemporaryFolder()
+    let terminal = try PseudoTerminal.run(
+      Program.etch, arguments: [], environment: ["HOME": folder.path, "NO_COLOR": "1"], columns: 200, rows: 24)
+    try terminal.wait(for: "> ", seconds: 120)
+    terminal.type("put /a $(!echo ask$((1 + 1)) >&2; read x; echo $x$x)\r")
+    try terminal.wait(for: "ask2", seconds: 120)
+    terminal.type("ab\r")
+    try terminal.wait(for: "created", seconds: 120)
+    terminal.type("get /a\r")
+    try terminal.wait(for: "abab", seconds: 120)
+  }
+
   @Test("A member without a leader replaces only a snapshot that is no newer")
   func staleSnapshot() async throws {
     let output = try await runInShell(

@@ -51,9 +51,12 @@ extension Session {
     defer { check?.removeFiles() }
     console.lendTerminal()
     defer { console.takeTerminalBack() }
+    var input = programInput
+    // A typed `$(cat)` reads what the person types, as in Bash.
+    if case .own = input, isTypedAtPrompt, output?.result != nil, console.isTerminal { input = .terminal }
     let child = try ChildProcess.start(
       SystemLine.shell(running: check?.text ?? line.text) + arguments, adding: variables, for: programOwner,
-      printingOn: output, withErrors: false, input: programInput)
+      printingOn: output, withErrors: false, input: input)
     // At the prompt, the terminal sends Ctrl-C to the program, which decides what it means.
     let status = conventions.survivesInterrupts ? await child.wait() : await child.waitOrStop()
     if status == ExitStatus.success { try check?.refuseEmptyMatch(in: output) }

@@ -3,8 +3,10 @@ import ShellLanguage
 
 extension ChildProcess {
   package enum Input {
-    /// This process's own input.
+    /// This process's own input, unless the program's output is captured.
     case own
+    /// The terminal, even then.
+    case terminal
     /// No input. Used if this process reads a script, whose further lines are not for the program.
     case nothing
     /// The reading end of a pipe, which is closed here.
@@ -51,7 +53,7 @@ extension ChildProcess {
     // A shell can't trap a signal that it inherits as ignored, and these report a failure within a pipeline.
     spawner.restoredSignals += [SIGUSR1, SIGUSR2]
     switch input {
-    case .own: break
+    case .own, .terminal: break
     case .nothing: spawner.redirections.append((STDIN_FILENO, .emptyInput))
     case .pipe(let end): spawner.redirections.append((STDIN_FILENO, .descriptor(end)))
     }
