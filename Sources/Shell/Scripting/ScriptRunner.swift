@@ -245,7 +245,8 @@ package struct ScriptRunner: Sendable {
       if let skippedCount, session.script.skippedSteps.count > skippedCount, step?.isAnswerIgnored == false {
         throw HeldWrites(session: session).unknownCourse(
           "the answer of this command",
-          remedy: line.call.innermost.first.redirections.isEmpty ? nil : "pass --run-let to run the programs after a |",
+          remedy: line.call.innermost.first.redirections.output?.kind == .pipe
+            && !session.settings.writes.runsKeptPrograms ? "pass --run-let to run the programs after a |" : nil,
           at: statement.words[0])
       }
       end(statement, with: nil, &outcome)

@@ -16,11 +16,11 @@ extension Block.Step {
   /// Throws if a branch depends on a command that has no "no".
   package func checkAnswer(of line: Line) throws(ShellError) {
     guard use == .answer, let parsed = line.knownCommand, !parsed.hasNo else { return }
-    let name = parsed.command.name
+    let name = (parsed.command.syntax == .variable ? parsed.substitutedLayers.first ?? parsed : parsed).command.name
     let isCondition = statement.position == .condition
     let remedy =
       if name == "get" {
-        "test one key with `get KEY`, without `etcdctl`, --prefix or --missing-ok; for a directory or pattern, use `ls`"
+        "test one key with `get KEY`, without `etcdctl`, --prefix, --missing-ok, a final / or an @REVISION; for a directory or pattern, use `ls`"
       } else if isCondition {
         "use a command such as `get KEY`, `assert` or `[ … ]`; see `help language conditions`"
       } else {

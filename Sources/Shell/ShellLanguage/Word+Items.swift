@@ -4,6 +4,8 @@ package enum ItemKind: Sendable {
   case text
   /// The full name of a key or directory from a listing. The current directory doesn't apply to it.
   case key, directory
+  /// Another name that ends with a listed directory's slash, such as the `sys/` of `${t#/t/}`.
+  case directoryEnd
   /// A line of a listing that has passed through a filter unchanged, and that is more than a name.
   case row
 
@@ -36,7 +38,7 @@ extension Word {
     }
   }
 
-  package var endsInListedDirectory: Bool { endsInItem(of: .directory) }
+  package var endsInListedDirectory: Bool { endsInItem(of: .directory) || endsInItem(of: .directoryEnd) }
 
   package func endsInItem(of kind: ItemKind) -> Bool {
     itemParts.last.map { $0.kind == kind && $0.range.upperBound == bytes.count } ?? false

@@ -13,7 +13,7 @@ package struct PipelineCheck: Sendable {
   /// The builtins that neither read their input nor fail.
   private static let printers: Set = ["echo", "printf", "true", ":"]
   /// The statuses with which programs report a closed pipe: SIGPIPE, and those of curl, Python and xargs.
-  private static let closedPipeStatuses = "141 23 120 123 125"
+  private static let closedPipeStatuses = "141 23 32 120 123 125"
 
   /// The shell functions that the rewritten line calls. Each pipe has a file, which is empty once its reader is done.
   ///

@@ -59,6 +59,11 @@ package struct SystemCommand: Sendable {
   /// True if status 1 means "no", and any other is an error.
   package var answersWithOne: Bool { isPredicate || SystemLine.jsonTools.contains(decidingName) }
 
+  /// True if the status depends on what the input says. That of jq does only with -e.
+  package var testsInput: Bool {
+    isPredicate || (answersWithOne && call.contains { $0.text.wholeMatch(of: /-[a-z]*e[a-z]*|--exit-status/) != nil })
+  }
+
   package var onlyChecks: Bool { isPredicate || Self.harmlessPrograms.contains(decidingName) }
 
   /// True for a check, a filter, or another program that is used only for its output.

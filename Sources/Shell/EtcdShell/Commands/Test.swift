@@ -87,8 +87,8 @@ extension Word {
 
   fileprivate func isSameText(as other: Word) throws(ShellError) -> Bool {
     // `[ "${k#/t/sys/}" = "$k" ]` tests for a prefix.
-    let trimsPrefix = [self, other].contains { $0.quotedSource?.contains(UInt8(ascii: "#")) == true }
-    if trimsPrefix, hasListedName(at: 0) != other.hasListedName(at: 0), !valueParts.isEmpty, !other.valueParts.isEmpty {
+    for (whole, trimmed) in [(self, other), (other, self)] {
+      guard let name = whole.variableName, trimmed.quotedSource?.contains("${\(name)#".utf8) == true else { continue }
       return operand == other.operand
     }
     for (directory, text) in [(self, other), (other, self)] where directory.endsInListedDirectory {
@@ -96,7 +96,7 @@ extension Word {
       guard text.bytes.last != DirectoryPath.separator, !text.hasListedName(at: 0) else { continue }
       throw .badArguments(
         "a listed directory ends in /, so it never equals this text",
-        remedy: "compare its last name, as in \"$(basename \"$NAME\")\", or write its full name, with the final slash",
+        remedy: "compare \"$(basename \"$NAME\")\", which has no slashes",
         at: text)
     }
     for (name, text) in [(self, other), (other, self)] where name.hasListedName(at: 0) && !text.hasListedName(at: 0) {

@@ -107,8 +107,9 @@ enum GetFlags {
   static func requiresKey(_ parsed: CommandTable.Parsed) -> Bool {
     let succeedsAnyway = [missingOK, countOnly, fromKey, Scope.prefix, Scope.directory].contains { parsed.flags[$0] }
     guard parsed.words.count == 1, !succeedsAnyway, !parsed.context.isForEtcdctl else { return false }
-    // `/app/` and `/app/*` are literal names in a script, but stand for many keys at the prompt.
-    return !parsed.words[0].endsInUnquotedSlash && !parsed.words[0].hasActiveWildcard
+    // `/app/`, `/app/*` and `/app@2` are literal names in a script, but stand for other keys at the prompt.
+    let word = parsed.words[0]
+    return !word.endsInUnquotedSlash && !word.hasActiveWildcard && !word.hasUnquotedRevision
   }
 
   static let stream = Flag.bool(

@@ -18,7 +18,7 @@ extension Command {
 
   package static let diff = Command(
     "diff", group: .revisions, summary: "Compares keys across revisions or against a backup",
-    no: .marked.onlyIfAsked(without: "exit-code"),
+    no: .marked.onlyIfAsked { !$0.flags[exitCodeFlag] },
     parameters: [
       Parameter("key", .pastKey, .reads, optional: true), Parameter("from", .revision, .readsOne, optional: true),
       Parameter("to", .revision, .readsOne, optional: true),

@@ -10,7 +10,7 @@ import ShellOutput
 extension Command {
   package static let grep = Command(
     "grep", group: .navigation, summary: "Searches values for lines that match a pattern",
-    no: .marked.onlyIfAsked(without: "quiet"),
+    no: .marked.onlyIfAsked { !$0.flags[GrepFlags.quiet] },
     parameters: [
       Parameter("pattern", .text).naming(.phrase), Parameter("directory", .directory, .reads, optional: true),
     ],

@@ -88,7 +88,9 @@ extension Binder {
       sample = try line.validCommand()
     } catch var error {
       isVariableMissing = line.failsForAnyValues(with: error)
-      if Separator(among: body.words) != nil, body.words.contains(where: { $0.text.hasSuffix("/dev/null") }) {
+      if Separator(among: body.words) != nil, !body.words.contains(where: { $0.isKeyword("|") }),
+        body.words.contains(where: { $0.text.hasSuffix("/dev/null") })
+      {
         error = .badArguments(
           "`each` runs one command, which ends with its /dev/null",
           remedy:

@@ -21,7 +21,10 @@ extension Guards {
         }
         throw .badArguments(
           "the item is a full name, so \(parsed.command.name) would use \(word.shown), with two slashes",
-          remedy: "begin the name with the item, as in $NAME/quota; or leave out the slash, as in /archive$NAME",
+          remedy: """
+            if the loop expects a short name, use $(basename "$NAME") wherever it has the item; otherwise, write \
+            $NAME/quota or /archive$NAME
+            """,
           at: word)
       }
     }

@@ -72,6 +72,11 @@ package final class RunningLoop: Sendable {
 
   var item: Item { items.withLock { $0[$0.startIndex] } }
 
+  /// True if this listed directory is the current item, here or in an outer loop.
+  func isAtDirectory(_ name: [UInt8]) -> Bool {
+    (item.kind == .directory && item.bytes == name) || outer?.isAtDirectory(name) == true
+  }
+
   /// Some of the items after the current one.
   var nextItems: ArraySlice<Item> { items.withLock { $0.dropFirst() } }
 

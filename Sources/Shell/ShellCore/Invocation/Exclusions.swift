@@ -44,10 +44,10 @@ final class Exclusions: Sendable {
   }
 
   /// The smallest edit distance between the pattern's last segment and a segment of the key; nil if none is similar.
-  /// The pattern is split at commas first, in case the user meant it as a list.
+  /// The pattern is split at commas and white space, in case the user meant it as a list.
   fileprivate static func distance(from text: [UInt8], to key: Data) -> Int? {
     let segments = key.split(separator: DirectoryPath.separator).map { String(decoding: $0, as: UTF8.self) }
-    return text.filter { !Word.isWildcard($0) }.split(separator: UInt8(ascii: ",")).flatMap { pattern in
+    return text.filter { !Word.isWildcard($0) }.split(whereSeparator: ", \t\n".utf8.contains).flatMap { pattern in
       let name = String(decoding: pattern.split(separator: DirectoryPath.separator).last ?? [], as: UTF8.self)
       return segments.compactMap { distance(from: name, to: $0) }
     }.min()

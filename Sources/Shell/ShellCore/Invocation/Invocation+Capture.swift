@@ -54,7 +54,9 @@ struct Capture {
     }
     guard let (result, trace) = captured else { return nil }
     var bytes = command.context.isForEtcdctl ? result.output : result.value
-    if isForShell, runsPrograms || command.context.isForEtcdctl {
+    // `get --keys-only` prints an empty line after each name.
+    let isListing = command.command.listsItems?(command.flags) == true && command.redirection == nil
+    if isListing || (isForShell && (runsPrograms || command.context.isForEtcdctl)) {
       while bytes.last == UInt8(ascii: "\n") { bytes.removeLast() }
     }
     var value = InsertedValue(bytes, trace: trace.result(bytes))

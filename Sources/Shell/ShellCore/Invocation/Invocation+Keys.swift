@@ -154,6 +154,10 @@ extension Word {
     return TypedRevision(bytes[(sign + 1)...], withTimes: withTimes).map { (Array(bytes[..<sign]), $0) }
   }
 
+  package var hasUnquotedRevision: Bool {
+    splitAtRevision(withTimes: false).map { key, _ in activeSymbols.contains(key.count) } ?? false
+  }
+
   /// True if the whole word is the value of one variable.
   var isOneVariable: Bool {
     origin == .variable && valueParts.first?.upperBound == bytes.count

@@ -112,11 +112,11 @@ struct ExpansionEvaluator {
     value.gaps = whole.gaps.map { $0 - start }.filter { (0...rest.count).contains($0) }
     guard let kind = whole.item else { return value }
     let endsInSlash = rest.last == DirectoryPath.separator
-    // The beginning of a listed name is a full name too. Its end is only text, which keeps its final slash.
+    // The beginning of a listed name is a full name too. Its end keeps only the final slash.
     if isSuffix, kind.isFullName {
       value.item = endsInSlash ? .directory : .key
     } else if endsInSlash {
-      value.item = .text
+      value.item = kind == .directory || kind == .directoryEnd ? .directoryEnd : .text
     }
     return value
   }

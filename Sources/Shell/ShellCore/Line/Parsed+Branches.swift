@@ -7,14 +7,17 @@ extension CommandTable.Parsed {
   func branchMistake(isCondition: Bool) -> ShellError? {
     guard let output = redirection?.output, !command.runsSystemLine else { return nil }
     let separators = output.line.outline.outerSeparators
-    if isCondition, !separators.isDisjoint(with: ["||", ";"]) {
+    if isCondition, command.no != nil, !separators.isDisjoint(with: ["||", ";"]) {
       return .badArguments(
-        "the rest of this condition would be skipped if \(command.name) finds nothing",
-        remedy: "test the alternative with `elif`, or put it before \(command.name)", at: output.sign)
+        "the rest of this condition would be skipped if \(command.name) answers \"no\"",
+        remedy: "test the alternative with `elif`", at: output.sign)
     }
-    let branches = !separators.isDisjoint(with: ["||", "&&"]) || (isCondition && output.kind == .pipe)
-    let pipeline = output.line.commands.prefix { ["", "|"].contains($0.separator) }
-    guard branches, command.no?.needsAsking(self) == true, pipeline.last?.answersWithOne != true else { return nil }
+    let commands = output.line.commands
+    let pipeline = commands.prefix { ["", "|"].contains($0.separator) }
+    let ignoresAnswer = commands.dropFirst(pipeline.count).allSatisfy { ["true", ":"].contains($0.name) }
+    let branches =
+      (!separators.isDisjoint(with: ["||", "&&"]) && !ignoresAnswer) || (isCondition && output.kind == .pipe)
+    guard branches, command.no?.needsAsking(self) == true, pipeline.last?.testsInput != true else { return nil }
     return .badArguments(
       "the \"no\" of \(command.name) would be lost after the \(output.sign.text), and count as a success",
       remedy: "write `if \(command.name) … > FILE; then`, or end the pipeline with a test such as `grep -q`",

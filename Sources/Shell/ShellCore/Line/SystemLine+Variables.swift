@@ -86,7 +86,7 @@ extension SystemLine {
       let followsSuccess =
         command.separator == "&&"
         || (command.separator == ";"
-          && ["echo", "printf"].contains(outline.commands[..<index].last { !$0.isSubstituted }?.name))
+          && ["echo", "printf", "tee"].contains(outline.commands[..<index].last { !$0.isSubstituted }?.name))
       var status = command.call.dropFirst().first?.text ?? ""
       if followsSuccess, status == "" || status == "$?" { status = "0" }
       let maySucceed = status == "0" || (isStrict && Int(status) == nil && command.separator != "||")

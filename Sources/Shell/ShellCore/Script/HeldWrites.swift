@@ -33,8 +33,7 @@ package struct HeldWrites {
       reportSkipped(parsed.command.name)
       return true
     }
-    if parsed.context.decidesBranch, let account = parsed.account, script.skippedSteps.changedAccounts.contains(account)
-    {
+    if parsed.context.decidesBranch, let account = parsed.account, script.skippedSteps.changes(account) {
       throw unknownCourse("the answer of \(parsed.command.name)", at: parsed.words.first)
     }
     for file in parsed.filesToRead {

@@ -9,7 +9,7 @@ package struct SkippedSteps: Sendable {
   /// True if a skipped step was an external program, which may write any file.
   package private(set) var hasPrograms = false
   /// The users and roles that a skipped step would have changed.
-  private(set) var changedAccounts: Set<Substring> = []
+  private var changedAccounts: Set<Substring> = []
   /// True if a skipped step was to give a list or a stored value.
   var isResultUnknown = false
   /// True if a skipped line had more than checks and filters that write no file.
@@ -43,6 +43,10 @@ package struct SkippedSteps: Sendable {
     hasPrograms = hasPrograms || !line.isFileRedirection
   }
 
+  func changes(_ account: Substring) -> Bool {
+    account.isEmpty ? !changedAccounts.isEmpty : changedAccounts.contains(account)
+  }
+
   package func writes(_ file: String) -> Bool { paths.contains(resolvedPath(file)) }
 
   /// The name of a file that `line` mentions and that a skipped step would have written.
@@ -54,8 +58,8 @@ package struct SkippedSteps: Sendable {
 }
 
 extension CommandTable.Parsed {
-  /// The user or role that the command is about, without a password.
-  var account: Substring? { command.group == .auth ? words.first?.text.prefix { $0 != ":" } : nil }
+  /// The user or role that the command is about, without a password; empty if it is about all, as `user list` is.
+  var account: Substring? { command.group == .auth ? words.first?.text.prefix { $0 != ":" } ?? "" : nil }
 
   /// The files that the command names, as words and in flags.
   package var files: [Word] {

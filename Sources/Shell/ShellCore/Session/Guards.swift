@@ -197,6 +197,13 @@ package struct Guards {
         "\(word.shown) is a listed key, and --prefix would extend \(command.name) to every name that begins with it",
         remedy: "omit --prefix; `rm -r` deletes a listed key or directory", at: word)
     }
+    if parsed.flags[Scope.prefix], let word = words.first, !word.valueParts.isEmpty,
+      RunningLoop.current?.isAtDirectory(viewpoint.key(word.bytes) + [DirectoryPath.separator]) == true
+    {
+      throw .badArguments(
+        "\(word.shown) lacks the listed directory's slash, so --prefix would extend \(command.name) to its neighbours",
+        remedy: "end the name with a /", at: word)
+    }
     for word in words + command.flags.filter({ $0.kind == .key }).compactMap(parsed.flags.word) {
       let isRelative = word.bytes.first != DirectoryPath.separator && !word.hasListedName(at: 0)
       let reason =

@@ -103,6 +103,7 @@ extension Session {
         failure.remedy =
           isDirectory
           ? "to test a directory, write `if ls DIR`" : "to take a missing key for an empty value, add --missing-ok"
+        if command.words.first?.hasUnquotedRevision == true { failure.remedy = "for an earlier revision, use --rev" }
       }
       failure.isNo = false
       failure.precedesCommand = true

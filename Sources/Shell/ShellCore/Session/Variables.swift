@@ -178,13 +178,18 @@ package struct Variables: Sendable {
     return suggestion + "set the variable with `\(name)=VALUE` or `-v \(name)=VALUE`"
   }
 
+  /// A shell sets these when it starts.
+  private static let namesOfShell: Set = ["LINENO", "OLDPWD", "OPTIND", "PPID", "PWD", "RANDOM", "SECONDS"]
+
   /// The variables as environment entries for a system shell line. Omits values that are binary or too long, and throws
   /// if the line uses such a variable.
   func forPrograms(in line: String) throws(ShellError) -> [(String, String)] {
     var environment: [(String, String)] = []
     for (name, value) in values {
       let text = String(validating: value, as: UTF8.self)
-      if let text, value.count < Self.environmentValueLimit, !value.contains(0) {
+      if Self.namesOfShell.contains(name), Self.names(in: line).contains(name) {
+        throw ShellError("the system shell would replace the variable \(name)", remedy: "give it another name")
+      } else if let text, value.count < Self.environmentValueLimit, !value.contains(0) {
         environment.append((name, text))
       } else if Self.names(in: line).contains(name) {
         throw ShellError(
@@ -211,7 +216,9 @@ package struct Variables: Sendable {
 
   /// The names in each `$NAME`, `${NAME…}` and `${#NAME}`.
   private static func names(in line: String) -> Set<String> {
-    let line = line.replacing(/\b(env\.|ENV\.|printenv +)/.wordBoundaryKind(.simple), with: "$")  // Programs read them too.
+    // These programs read the environment themselves.
+    let line = line.replacing(/printenv +/, with: "$").replacing(
+      /[ ('$](env|ENV)\./, with: line.contains("jq") ? "$" : "")
     let texts = line.utf8.split(separator: UInt8(ascii: "$"), omittingEmptySubsequences: false).dropFirst()
     return Set(
       texts.map { text in
@@ -236,8 +243,8 @@ extension InsertedValue {
       item = word.endsInListedDirectory ? .directory : .key
     } else if let last = word.itemParts.last, last.range.upperBound == bytes.count {
       let isWhole = last.range.lowerBound == 0
-      if isWhole ? last.kind == .row || bytes.last == DirectoryPath.separator : last.kind == .directory {
-        item = isWhole ? last.kind : .text
+      if isWhole ? last.kind == .row || bytes.last == DirectoryPath.separator : word.endsInListedDirectory {
+        item = isWhole ? last.kind : .directoryEnd
       }
     }
     let offsets = word.valueParts.lazy.filter(\.isEmpty).map(\.lowerBound).filter { [bytes] offset in

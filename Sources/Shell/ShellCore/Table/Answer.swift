@@ -21,10 +21,10 @@ package struct No: Sendable {
     No(applies: applies) { _ in false }
   }
 
-  /// For a command that reports its "no" as a result, unless it has one of these flags.
-  package func onlyIfAsked(without flags: String...) -> No {
+  /// For a command that reports its "no" as a result in these lines, instead of failing.
+  package func onlyIfAsked(in lines: @escaping @Sendable (CommandTable.Parsed) -> Bool) -> No {
     var no = self
-    no.needsAsking = { parsed in !parsed.flags.typed.contains { flags.contains($0.name) } }
+    no.needsAsking = lines
     return no
   }
 

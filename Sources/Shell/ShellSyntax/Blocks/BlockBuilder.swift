@@ -183,7 +183,13 @@ struct BlockBuilder {
       case .command(let statement): ("other text", statement.words[0])
       case .header, nil: ("the end of the block", nil)
       }
-    guard let expected else { return .badArguments("\(found) belongs to no block", at: word) }
+    if case .command? = pieces.first, [";", ";;"].contains(word?.text) {
+      return .badArguments("etch has no `case`", remedy: "use `if` and `elif`", at: word)
+    }
+    guard let expected else {
+      let remedy = word?.text == "}" ? "etch has no functions; use `alias` or `source`" : nil
+      return .badArguments("\(found) belongs to no block", remedy: remedy, at: word)
+    }
     if let word, word.sign != nil || word.attachedOperator != nil {
       // Inside, a > would keep only the last output, and `get KEY >> FILE` would end no line.
       return .badArguments(

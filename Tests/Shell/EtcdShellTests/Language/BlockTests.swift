@@ -220,6 +220,14 @@ struct BlockTests {
     ("etcdctl put /a text/html; charset=utf-8", "quote the whole value"),
     ("keys /t/ | each k del $k > /dev/null || exit 1", "remove `|| exit`"),
     ("v=$(!head -c 100000 /dev/zero | tr '\\0' x)\n!printenv v", "cannot pass"),
+    ("for t in $(ls /t); do n=${t#/t/}; [ $n = a ] || rm -r $t; done", "ends in /"),
+    ("for t in $(ls /t); do if ! get /o/${t#/t/}; then rm -r $t; fi; done", "a final /"),
+    ("for t in $(ls /t); do del --prefix /t/$(basename $t); done", "end the name with a /"),
+    ("c=/t/a/x\nfor k in $(keys /t/); do [ $k = \"${c##*/}\" ] || del $k; done", "full name"),
+    ("del --prefix /t/ --exclude \"$(printf 'a\\nb')\"", "does not protect"),
+    ("r=2\nif ! get /a@$r; then del /a; fi", "@REVISION"), ("PWD=x\n!echo \"$PWD\"", "another name"),
+    ("diff /a /n -w json | jq . || exit 1", "would be lost"), ("log() { echo a; }", "no functions"),
+    ("for k in a; do continue ;; done", "no `case`"),
     ("i=1\nput /a ${a[i]}", "no arrays"),
     ("l=$(ls /t | each t keys $t --exclude y)\nfor k in $l; do del $k; done", "put the listing into the loop"),
     ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
@@ -245,9 +253,13 @@ struct BlockTests {
       if true || get /none | grep -q x; then put /c 1; changed=1
       fi
       !true || { echo no; exit 1; }
+      grep z /t | head -1 || true
+      txn put /b 1 | cat || exit 1
+      k=$(get --prefix /n --keys-only); del $k
+      for t in $(ls /t); do get --prefix /t/$(basename $t)/ > /dev/null; get /${t#/}x; done
       for k in $(keys /t/); do if [ "${k#/t/a/}" = "$k" ]; then del $k; fi; done
       """)
-    #expect(answered.changes == ["/b=1", "/c=1", "-/t/b/x"], "\(answered)")
+    #expect(answered.changes == ["/b=1", "/c=1", "-/n", "-/t/b/x"], "\(answered)")
     let programs = try await ScriptCase("! true\nif get /a; then\n!true && rm -f absent\n!true; echo x; fi")
     #expect(programs.status == 0, "\(programs)")
     let piped = try await ScriptCase("if ! get /a | grep -qx one; then del /a; fi") { $0.format = .json }
@@ -302,6 +314,8 @@ struct BlockTests {
       "until put /l 1 --if-absent; do sleep 1; done\nuntil v=$(get /l); do sleep 1; done\nput /c $v")
     #expect(locked.status == 0 && locked.errors.contains("create 2 keys"), "\(locked)")
     try await preview("role add r\nif role get r; then put /c 1; fi").expectRefusal("cannot know")
+    let listed = "role add r\nif role list | grep -qx r; then put /c 1; fi"
+    try await preview(listed, runsPipes: true).expectRefusal("cannot know")
     #expect(try await preview("role get r || role add r\nrole get q || role add q").status == 0)
     try await preview("until v=$(get /none); do sleep 1; done\nput /a $v").expectRefusal("when the loop ends")
     let piped = "if get /a | grep -q o; then put /c 1; fi"
