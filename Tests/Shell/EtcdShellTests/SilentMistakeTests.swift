@@ -43,7 +43,7 @@ struct SilentMistakeTests {
     Mistake(
       #"e -c 'etcdctl put /x 1 > f && cd data'"#, "parentheses", #"e -c 'etcdctl put /x 1 > f && (cd data && true)'"#),
     Mistake(
-      "touch a.log; e -c 'if ! ls *.log; then del /a/secrets; fi'", "bash -c 'ls",
+      "touch a.log; e -c 'if ! ls *.log; then del /a/secrets; fi'", "bash -c 'COMMAND'",
       #"e -c "if bash -c 'ls *.log'; then del /a/secrets; fi""#),
     Mistake(
       "TMPDIR=/absent e -c 'let p = !false | cat || echo 80' -c 'put /p x$p'", "writable TMPDIR",

@@ -20,7 +20,7 @@ extension CommandTable.Parsed {
     guard branches, command.no?.needsAsking(self) == true, pipeline.last?.testsInput != true else { return nil }
     return .badArguments(
       "the \"no\" of \(command.name) would be lost after the \(output.sign.text), and count as a success",
-      remedy: "write `if \(command.name) … > FILE; then`, or end the pipeline with a test such as `grep -q`",
+      remedy: "write `if COMMAND > FILE; then`, or end the pipeline with a test such as `grep -q`",
       at: output.sign)
   }
 }

@@ -79,7 +79,7 @@ extension SystemLine {
       if isPipedCondition, command.isSubstituted, command.separator != "|", command.call.first?.bareWord == name,
         table[name]?.effects.contains(.readsKeys) == true
       {
-        return refusal("`\(name)`", remedy: "for keys, use a second `if`; for files, write `env \(name)`")
+        return refusal("`\(name)`", remedy: "for keys, use a second `if`; for files, put `env` before \(name)")
       }
       if command.isInSubshell || command.isInLoop { continue }
       // A bare `exit` has the status of the command before it.

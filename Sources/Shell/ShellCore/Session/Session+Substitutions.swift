@@ -130,7 +130,7 @@ extension Session {
       let request = RangeRequest(KeyRange(prefix: prefix), at: viewpoint.revision) { $0.countOnly = true }
       // The command reports any other failure itself.
       guard (try? await (stagedOverlay ?? etcd).range(request).count) == 0 else { return }
-      let forFiles = isPattern ? "write `bash -c '\(command.name) …'`" : "put `env` before \(command.name)"
+      let forFiles = isPattern ? "write `bash -c 'COMMAND'`" : "put `env` before \(command.name)"
       throw ShellError.badArguments(
         "\(word.shown) is a local path, but `\(command.name)` is etch's command, and finds no keys there",
         remedy: "for files, \(forFiles); for keys, write `let NAME = COMMAND`", at: word)

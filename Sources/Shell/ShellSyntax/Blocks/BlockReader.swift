@@ -200,7 +200,7 @@ package struct BlockReader {
       throw .badArguments(
         "after !PROGRAM, `\(name)` could be the system's command or etch's",
         cause: "everything after ! goes to the system shell",
-        remedy: "for etch's, begin a new line before it; for the system's, write `command \(name)`",
+        remedy: "for etch's, begin a new line before it; for the system's, put `command` before it",
         at: statement.words[0])
     }
   }
