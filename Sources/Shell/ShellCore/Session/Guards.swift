@@ -197,7 +197,7 @@ package struct Guards {
         "\(word.shown) is a listed key, and --prefix would extend \(command.name) to every name that begins with it",
         remedy: "omit --prefix; `rm -r` deletes a listed key or directory", at: word)
     }
-    if parsed.flags[Scope.prefix], let word = words.first, !word.valueParts.isEmpty,
+    if hasScope, let word = words.first, !word.valueParts.isEmpty, parsed.flags[Scope.prefix],
       RunningLoop.current?.isAtDirectory(viewpoint.key(word.bytes) + [DirectoryPath.separator]) == true
     {
       throw .badArguments(
