@@ -20,7 +20,10 @@ extension Block.Step {
     let isCondition = statement.position == .condition
     let remedy =
       if name == "get" {
-        "test one key with `get KEY`, without `etcdctl`, --prefix, --missing-ok, a final / or an @REVISION; for a directory or pattern, use `ls`"
+        """
+        test one key with `get KEY`, without `etcdctl`, --prefix, --missing-ok, a final / or an @REVISION; quote a \
+        name that has an @; for a directory or pattern, use `ls`
+        """
       } else if isCondition {
         "use a command such as `get KEY`, `assert` or `[ … ]`; see `help language conditions`"
       } else {

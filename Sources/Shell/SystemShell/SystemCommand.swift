@@ -61,7 +61,8 @@ package struct SystemCommand: Sendable {
 
   /// True if the status depends on what the input says. That of jq does only with -e.
   package var testsInput: Bool {
-    isPredicate || (answersWithOne && call.contains { $0.text.wholeMatch(of: /-[a-z]*e[a-z]*|--exit-status/) != nil })
+    isPredicate
+      || (answersWithOne && call.contains { $0.text.wholeMatch(of: /-[A-Za-z]*e[A-Za-z]*|--exit-status/) != nil })
   }
 
   package var onlyChecks: Bool { isPredicate || Self.harmlessPrograms.contains(decidingName) }

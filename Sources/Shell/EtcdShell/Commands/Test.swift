@@ -88,12 +88,14 @@ extension Word {
   fileprivate func isSameText(as other: Word) throws(ShellError) -> Bool {
     // `[ "${k#/t/sys/}" = "$k" ]` tests for a prefix.
     for (whole, trimmed) in [(self, other), (other, self)] {
-      guard let name = whole.variableName, trimmed.quotedSource?.contains("${\(name)#".utf8) == true else { continue }
-      return operand == other.operand
+      guard let name = whole.variableName, let source = trimmed.quotedSource else { continue }
+      if ["#", "%"].contains(where: { source.contains("${\(name)\($0)".utf8) }) { return operand == other.operand }
     }
     for (directory, text) in [(self, other), (other, self)] where directory.endsInListedDirectory {
       // Two names of a listing may be a key and a directory.
-      guard text.bytes.last != DirectoryPath.separator, !text.hasListedName(at: 0) else { continue }
+      guard !text.bytes.isEmpty || !text.valueParts.isEmpty, text.bytes.last != DirectoryPath.separator,
+        !text.hasListedName(at: 0)
+      else { continue }
       throw .badArguments(
         "a listed directory ends in /, so it never equals this text",
         remedy: "compare \"$(basename \"$NAME\")\", which has no slashes",

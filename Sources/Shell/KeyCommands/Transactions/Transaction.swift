@@ -13,7 +13,7 @@ extension Command {
     "txn", group: .keys, summary: "Compares keys, then reads and writes in one atomic step",
     no: .marked { !$0.context.isForEtcdctl }.onlyIfAsked { parsed in
       let keywords = parsed.words.filter(\.isBare).map(\.text)
-      return keywords.isEmpty || (keywords.contains("if") && !keywords.contains("fail"))
+      return keywords.isEmpty || (keywords.contains("if") && !keywords.contains(["else", "fail"]))
     },
     parameters: [Parameter("request", .text, optional: true, repeated: true)],
     flags: [interactive.flag] + Plan.flags,

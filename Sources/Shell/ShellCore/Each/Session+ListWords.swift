@@ -57,7 +57,7 @@ extension Session {
     let hasSeveral = values.contains { $0.contains(where: isBlank) }
     if values.contains(where: { $0.contains { $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "?") } }) {
       let remedy =
-        hasSeveral
+        hasSeveral || !typed.expansions.isEmpty
         ? "for a program's lines, write `!PROGRAM | each NAME COMMAND`; for keys, write the listing in the loop's $(…)"
         : "put it in double quotes"
       throw .badArguments(

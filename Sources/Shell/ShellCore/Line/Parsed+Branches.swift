@@ -14,7 +14,9 @@ extension CommandTable.Parsed {
     }
     let commands = output.line.commands
     let pipeline = commands.prefix { ["", "|"].contains($0.separator) }
-    let ignoresAnswer = commands.dropFirst(pipeline.count).allSatisfy { ["true", ":"].contains($0.name) }
+    let ignoresAnswer = commands.dropFirst(pipeline.count).allSatisfy {
+      ["true", ":"].contains($0.name) && $0.redirections.isEmpty
+    }
     let branches =
       (!separators.isDisjoint(with: ["||", "&&"]) && !ignoresAnswer) || (isCondition && output.kind == .pipe)
     guard branches, command.no?.needsAsking(self) == true, pipeline.last?.testsInput != true else { return nil }

@@ -17,7 +17,7 @@ extension Guards {
         let isNullValue = flaw == .null && parameter.kind == .value && word.bytes.trimmed.elementsEqual("null".utf8)
         if (isName && flaw.preventsWrite) || isNullValue { throw word.errorForFlaw }
         if isName, word.bytes.trimmed.contains(UInt8(ascii: "\n")), word.quotedSource?.first != UInt8(ascii: "\"") {
-          throw word.errorForSeveralLines(in: parsed.command)
+          throw word.errorForSeveralLines
         }
         if isName, flaw == .newline, word.bytes.last == UInt8(ascii: "\n") {
           throw .badArguments(
@@ -35,16 +35,17 @@ extension Guards {
       guard word.quotedSource?.starts(with: "$(".utf8) == true, word.bytes.contains(UInt8(ascii: "\n")) else {
         continue
       }
-      throw word.errorForSeveralLines(in: parsed.command)
+      throw word.errorForSeveralLines
     }
   }
 }
 
 extension Word {
-  fileprivate func errorForSeveralLines(in command: Command) -> ShellError {
+  fileprivate var errorForSeveralLines: ShellError {
     .badArguments(
       "the value has several lines, but would be one name",
-      remedy: "write `LIST | each k \(command.name) $k`; for a name with a line break, add double quotes", at: self)
+      remedy: "write `LIST | each k COMMAND`, with $k in its place; for a name with a line break, add double quotes",
+      at: self)
   }
 
   var errorForFlaw: ShellError {

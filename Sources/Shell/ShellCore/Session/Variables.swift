@@ -217,8 +217,8 @@ package struct Variables: Sendable {
   /// The names in each `$NAME`, `${NAME…}` and `${#NAME}`.
   private static func names(in line: String) -> Set<String> {
     // These programs read the environment themselves.
-    let line = line.replacing(/printenv +/, with: "$").replacing(
-      /[ ('$](env|ENV)\./, with: line.contains("jq") ? "$" : "")
+    var line = line.replacing(/printenv +/, with: "$")
+    if line.contains("jq") { line.replace(/[^\w.\/-](env|ENV)\./, with: "$") }
     let texts = line.utf8.split(separator: UInt8(ascii: "$"), omittingEmptySubsequences: false).dropFirst()
     return Set(
       texts.map { text in

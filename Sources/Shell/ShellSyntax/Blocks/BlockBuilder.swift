@@ -114,6 +114,11 @@ struct BlockBuilder {
       else {
         throw .badArguments("expected `for NAME in WORDS; do`", remedy: "to count, write {1..9} as the words", at: word)
       }
+      if words[0].text.hasPrefix("ETCDCTL_") {
+        throw .badArguments(
+          "a loop's variable cannot change the connection",
+          remedy: "choose another name, and run `connect $NAME` or `use $NAME` in the loop", at: words[0])
+      }
       let list = try words.dropFirst(2).map(listWord)
       while case .separator(.semicolon, _)? = pieces.first { pieces.removeFirst() }
       try expect(.do)

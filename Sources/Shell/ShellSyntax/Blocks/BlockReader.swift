@@ -178,7 +178,7 @@ package struct BlockReader {
       !"\"'$".utf8.contains((last.quotedSource ?? last.bytes)[0])
     else { return }
     // `put /a 1; changed=1` is usual in a block, and `put /a 1; n=$((n + 1))` anywhere.
-    let looksLikeField = last.text.contains(/^\w+=|^[a-z]+\/[\w+.-]+;$/)  // Or a media type.
+    let looksLikeField = last.text.contains(/^\w[\w.-]*=|^jdbc:|^[a-z]+\/[\w+.-]+;$/)  // Or a media type.
     let name =
       ["etcdctl", "etch"].contains(words[words.startIndex].text)
       ? words.dropFirst().first { $0.text == "put" }?.text : innermostCommand(in: words[...end]).command?.name

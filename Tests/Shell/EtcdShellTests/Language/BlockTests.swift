@@ -229,6 +229,10 @@ struct BlockTests {
     ("r=2\nif ! get /a@$r; then del /a; fi", "@REVISION"), ("PWD=x\n!echo \"$PWD\"", "another name"),
     ("diff /a /n -w json | jq . || exit 1", "would be lost"), ("log() { echo a; }", "no functions"),
     ("for k in a; do continue ;; done", "no `case`"),
+    ("if true; then\nput /a max-age=300; Path=/\nfi", "quote the whole value"),
+    ("txn if value(/a) = no then put /b ok else put /b fail | cat || exit 1", "would be lost"),
+    ("for ETCDCTL_ENDPOINTS in a:1; do etcdctl del /a; done", "change the connection"),
+    ("for u in $(!echo 'a?b'); do put /u $u; done", "for a program's lines"),
     ("i=1\nput /a ${a[i]}", "no arrays"),
     ("l=$(ls /t | each t keys $t --exclude y)\nfor k in $l; do del $k; done", "put the listing into the loop"),
     ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
@@ -256,6 +260,7 @@ struct BlockTests {
       !true || { echo no; exit 1; }
       grep z /t | head -1 || true
       txn put /b 1 | cat || exit 1
+      for t in $(ls /t); do n=${t#/t/}; [ "${n%/}" != "$n" ]; [ "$n" != "" ]; done
       k=$(get --prefix /n --keys-only); del $k
       for t in $(ls /t); do get --prefix /t/$(basename $t)/ > /dev/null; get /${t#/}x; done
       for k in $(keys /t/); do if [ "${k#/t/a/}" = "$k" ]; then del $k; fi; done
