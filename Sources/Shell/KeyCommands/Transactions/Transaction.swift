@@ -12,8 +12,10 @@ extension Command {
   package static let txn = Command(
     "txn", group: .keys, summary: "Compares keys, then reads and writes in one atomic step",
     no: .marked { !$0.context.isForEtcdctl }.onlyIfAsked { parsed in
-      let keywords = parsed.words.filter(\.isBare).map(\.text)
-      return keywords.isEmpty || (keywords.contains("if") && !keywords.contains(["else", "fail"]))
+      guard parsed.words.contains(where: \.isBare), let line = try? OneLineTransaction(parsed.words) else {
+        return true
+      }
+      return !line.comparisons.isEmpty && line.fail == nil
     },
     parameters: [Parameter("request", .text, optional: true, repeated: true)],
     flags: [interactive.flag] + Plan.flags,

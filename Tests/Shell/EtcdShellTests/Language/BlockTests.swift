@@ -260,6 +260,7 @@ struct BlockTests {
       !true || { echo no; exit 1; }
       grep z /t | head -1 || true
       txn put /b 1 | cat || exit 1
+      txn if value(/b) = 1 then put /b 1 else get /b ; fail | cat || exit 1
       for t in $(ls /t); do n=${t#/t/}; [ "${n%/}" != "$n" ]; [ "$n" != "" ]; done
       k=$(get --prefix /n --keys-only); del $k
       for t in $(ls /t); do get --prefix /t/$(basename $t)/ > /dev/null; get /${t#/}x; done
