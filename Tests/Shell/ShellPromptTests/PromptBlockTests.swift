@@ -40,6 +40,14 @@ struct PromptBlockTests {
     #expect(try await prompt.contents == before)
   }
 
+  @Test("A stored pipeline reads what the typed one has read, and a pattern's names aren't stored as a value")
+  func storedPipeline() async throws {
+    let prompt = try await AnsweredPrompt(keys: ["/b/a"])
+    try await enter("put n $(ls -l /b | awk '{print NF}')", at: prompt)
+    #expect(try await enter("put v $(get /b/*)", at: prompt).contains("--print-value-only"))
+    #expect(try await prompt.contents.dropFirst() == ["n=7"])
+  }
+
   @Test("A declined loop leaves the variables as they were")
   func variables() async throws {
     let prompt = try await AnsweredPrompt()

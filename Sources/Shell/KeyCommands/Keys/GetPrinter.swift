@@ -62,6 +62,11 @@ struct GetPrinter {
       throw ShellError.badArguments(
         "print-value-only is only for `--write-out=simple`", at: invocation.word(of: GetFlags.valueOnly))
     }
+    if invocation.isPattern(at: 0), printsKeysAndValues, form == .response, invocation.console.result != nil {
+      throw ShellError.badArguments(
+        "the result would have the names of the matching keys too",
+        remedy: "name one key, or add --print-value-only or --keys-only", at: invocation.words[0])
+    }
     if !isOneKey, printsKeysAndValues, invocation.context.feedsPut {
       throw ShellError.badArguments(
         "the pipeline would get the names of the keys too, so nothing was written",
@@ -159,7 +164,10 @@ struct GetPrinter {
     } else if invocation.personReadsMessages, KubernetesObject(kv.value)?.isJSON == false {
       invocation.inform("this Kubernetes object is stored in a binary format; add -w yaml to print it as kubectl does")
     }
-    let needsNewline = options.printsValueOnly && invocation.console.result == nil && !PipedPut.isBinary(kv.value)
+    let hasOpenLine = !kv.value.isEmpty && kv.value.last != UInt8(ascii: "\n")
+    let needsNewline =
+      (options.printsValueOnly || (hasOpenLine && invocation.feedsLineCounter)) && invocation.console.result == nil
+      && !PipedPut.isBinary(kv.value)
     if needsNewline { invocation.console.writeLine(kv.value) } else { invocation.console.write([UInt8](kv.value)) }
   }
 }

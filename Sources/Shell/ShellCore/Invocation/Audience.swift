@@ -63,8 +63,8 @@ extension Invocation {
   /// True if etch's own tables have the columns that a typed line gets on the screen, also after a typed `|`.
   package var showsTypedTables: Bool { personTypesAndReads || typedPipeProgram != nil }
 
-  /// The program after a `|` that was typed at the prompt, if the format is simple. Nil for a pipe in an alias, and if
-  /// `let` or `put` stores the result, because those may pick a field by its position.
+  /// The program after a `|` that was typed at the prompt, if the format is simple. Nil for a pipe in an alias,
+  /// which may pick a field by its position. A stored pipeline counts, because people try it out before they store it.
   package var typedPipeProgram: String? {
     guard let program = console.typedProgram, isTypedAtPrompt, audience.isPipe, format == .simple, !isHex else {
       return nil

@@ -34,6 +34,12 @@ extension Invocation {
   /// True if the pipe's first program works on lines.
   package var feedsTextTool: Bool { pipeReader == .text && format == .simple }
 
+  /// True if the pipe's first program would miss a last line that has no newline.
+  package var feedsLineCounter: Bool {
+    guard let words = pipeline?.firstWords else { return false }
+    return words.first == "read" || words == ["wc", "-l"]
+  }
+
   package var feedsJSONTool: Bool { pipeReader == .json && format == .simple }
 
   package var feedsPager: Bool { typedPipeProgram.map(Self.pagers.contains) ?? false }

@@ -90,7 +90,7 @@ struct OutputPipe: Sendable {
   private var replacedFile: String? { line.files(with: session.variables, onlyReplaced: true).last }
 
   private var destination: Console.Destination {
-    let isTypedPipe = kind == .pipe && !line.isFromAlias && finalOutput == nil
+    let isTypedPipe = kind == .pipe && !line.isFromAlias
     return .redirection(
       replacedFile: replacedFile, isPlain: isPlain,
       typedProgram: isTypedPipe ? line.firstWords.first : nil)

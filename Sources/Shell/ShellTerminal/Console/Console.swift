@@ -35,7 +35,7 @@ package final class Console: Sendable {
     /// - Parameters:
     ///   - replacedFile: the file after `>`, which the first output empties.
     ///   - isPlain: true if the output is piped through programs into a variable, so no output format applies.
-    ///   - typedProgram: the program after a `|` that is not in an alias, unless its output is captured.
+    ///   - typedProgram: the program after a `|` that is not in an alias.
     case redirection(replacedFile: String? = nil, isPlain: Bool = false, typedProgram: String? = nil)
   }
 

@@ -276,6 +276,17 @@ struct BlockTests {
     #expect(search.output.hasPrefix("/t/a/x") && !search.output.contains("/t/a/s"), "\(search)")
   }
 
+  @Test("A value's last line reaches `read` and `wc -l`, and other programs get the exact bytes")
+  func lastLine() async throws {
+    let result = try await ScriptCase(
+      """
+      put /l $'a\\nb'
+      put /b $(get /l | while read x; do printf %s "$x"; done)
+      put /c $(($(get /l | wc -l) * 10 + $(get /l | wc -c)))
+      """)
+    #expect(result.changes == ["/b=ab", "/c=23", "/l=a\nb"], "\(result)")
+  }
+
   @Test("A stored value's final newline is copied, but is no part of a longer argument")
   func finalNewline() async throws {
     let head = "put /e $'p\\n'\ne=$(get /e)\n"
