@@ -16,7 +16,7 @@ extension Command {
       With range_end, reads every key from the first argument up to, but not including, range_end.
 
       When you pipe or redirect a single key inside etch, as in `get /app | jq .port` or `get /app > app.json`, only
-      the value is written, with a newline added only for `read` and `wc -l`. With -w yaml, a Kubernetes object is
+      the value is written, with a newline only for `while read` and `wc -l`. With -w yaml, a Kubernetes object is
       printed as kubectl prints it.
 
       A Kubernetes object that you pipe to jq is converted to JSON. At the prompt, text tools get it as YAML.

@@ -36,8 +36,9 @@ extension Invocation {
 
   /// True if the pipe's first program would miss a last line that has no newline.
   package var feedsLineCounter: Bool {
-    guard let words = pipeline?.firstWords else { return false }
-    return words.first == "read" || words == ["wc", "-l"]
+    guard let pipeline else { return false }
+    let readsInLoop = pipeline.outline.tokens.first?.text == "while" && pipeline.firstWords.first == "read"
+    return readsInLoop || pipeline.firstWords == ["wc", "-l"]
   }
 
   package var feedsJSONTool: Bool { pipeReader == .json && format == .simple }

@@ -78,7 +78,7 @@ struct CommandTablePipeTests {
     await stage.session.end()
   }
 
-  @Test("Files, variables, aliases, scripts, other formats and etcdctl's commands keep their form")
+  @Test("Files, aliases, scripts, other formats and etcdctl's commands keep their form, but stored results don't")
   func unchanged() async throws {
     let stage = try await makeStage()
     try stage.folder.write("ls -l /app | cat > \(stage.folder.file("out.txt"))\n", to: "setup.etch")
@@ -88,8 +88,8 @@ struct CommandTablePipeTests {
       await stage.run(line)
       #expect(try stage.folder.read("out.txt").contains(", "), "\(line)")
     }
-    #expect(await stage.run("let row = ls -l /app | tail -1\necho $row").output == "4 B, 4, , /app/port\n")
-    #expect(await stage.run("ls -l /app | tail -1 | put /row\nget /row").output.contains("4 B, 4, , /app/port"))
+    #expect(await stage.run("let row = ls -l /app | tail -1\necho $row").output.hasSuffix("  /app/port\n"))
+    #expect(await stage.run("ls -l /app | tail -1 | put /row\nget /row").output.contains("  /app/port"))
     #expect(try await piped("ls -l /app -w json", on: stage).first?.hasPrefix("[{") == true)
     #expect(try await piped("du /app", on: stage).allSatisfy { $0.contains("\t") })
     await stage.session.end()

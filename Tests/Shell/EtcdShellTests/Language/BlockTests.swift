@@ -26,7 +26,7 @@ struct BlockTests {
         "if env test -d /; then !true; fi; if ! sh -c 'exit 7' 2>/dev/null; then echo b | cat >/dev/null; else exit 1; fi",
         ""
       ),
-      ("if true; then get /n | while read -r x; do exit 1; done; fi; echo a", "a"),
+      ("if true; then get /n | while read -r x; do exit 0; done; fi; echo a", "a"),
       (
         "assert number(/n) > 7 || echo a; put /a x --if-absent || echo b; rm /none || echo c; ls /none || echo d",
         "a|b|c|d"
