@@ -37,3 +37,11 @@ package struct InsertedValue: Sendable {
     self.item = item
   }
 }
+
+extension [UInt8] {
+  /// The text without its final newlines, as Bash's `$(…)` has it. A document of several lines stays exact.
+  package var withoutNewlineIfOneLine: ArraySlice<UInt8> {
+    let line = prefix { $0 != UInt8(ascii: "\n") }
+    return dropFirst(line.count).allSatisfy { $0 == UInt8(ascii: "\n") } ? line : self[...]
+  }
+}

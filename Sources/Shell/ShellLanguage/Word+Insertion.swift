@@ -75,11 +75,11 @@ extension Word {
 
   /// A value that is the whole argument stays exact, so that it can be copied or compared. So does a document.
   private func droppingFinalNewline(of insertion: Insertion) -> Insertion {
-    let newline = UInt8(ascii: "\n")
-    let text = Array(insertion.value.bytes.prefix { $0 != newline })
-    let isOneLine = insertion.value.bytes.dropFirst(text.count).allSatisfy { $0 == newline }
+    let text = Array(insertion.value.bytes.withoutNewlineIfOneLine)
     let isArgument = insertion.place == bytes.indices || looksLikeFlag || isOperandOfComparison(insertion.place)
-    guard insertion.value.flaw == .newline, isOneLine, !isArgument else { return insertion }
+    guard insertion.value.flaw == .newline, text.count < insertion.value.bytes.count, !isArgument else {
+      return insertion
+    }
     let value = InsertedValue(text, trace: insertion.value.trace?.part(text))
     return Insertion(value, of: insertion.name, at: insertion.place)
   }

@@ -45,7 +45,10 @@ struct PromptBlockTests {
     let prompt = try await AnsweredPrompt(keys: ["/b/a"])
     try await enter("put n $(ls -l /b | awk '{print NF}')", at: prompt)
     #expect(try await enter("put v $(get /b/*)", at: prompt).contains("--print-value-only"))
-    #expect(try await prompt.contents.dropFirst() == ["n=7"])
+    try await enter("put m $(ls -l /b | cut -d, -f1)", at: prompt)
+    #expect(try await enter("i=1; put v {\"id\": $i, \"at\": \"$(date)\"}", at: prompt).contains("expands only"))
+    #expect(try await prompt.contents.dropFirst() == ["m=1 B", "n=7"])
+    #expect(try await enter("for k in /b/a; do get $k | grep -q x; done", at: prompt).contains("the loop has stopped"))
   }
 
   @Test("A declined loop leaves the variables as they were")

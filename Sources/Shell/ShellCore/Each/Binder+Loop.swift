@@ -94,10 +94,13 @@ extension Binder {
         error = .badArguments(
           "`each` runs one command, which ends with its /dev/null",
           remedy:
-            "remove `|| exit`, as an error stops the script anyway; for anything else, write `for NAME in $(LIST); do …; done`",
+            "remove `|| exit`, as an error stops the script anyway; for anything else, write `each NAME source FILE`",
           at: body.words[0])
       } else if let separator = Separator(among: body.words), separator.kind == .and || separator.kind == .semicolon {
-        error.remedy = "`each` runs one command; for several, write `for NAME in $(LIST); do …; done`"
+        error.remedy = """
+          `each` runs one command; for several, write `each NAME source FILE`, or for keys \
+          `for NAME in $(LISTING); do …; done`
+          """
       } else if table.beginsCommand(name), !table.beginsCommand(body.words[0].text) {
         throw .loopUsage(at: body.words[0])  // As in `each del $k`.
       } else if call.first.command == nil, ["sed", "tr"].contains(name) {

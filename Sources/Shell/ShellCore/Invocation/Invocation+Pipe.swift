@@ -37,7 +37,9 @@ extension Invocation {
   /// True if the pipe's first program would miss a last line that has no newline.
   package var feedsLineCounter: Bool {
     guard let pipeline else { return false }
-    let readsInLoop = pipeline.outline.tokens.first?.text == "while" && pipeline.firstWords.first == "read"
+    let readsInLoop =
+      pipeline.outline.tokens.first?.text == "while" && pipeline.firstWords.first == "read"
+      && !pipeline.firstWords.contains { $0.hasPrefix("-") && $0 != "-r" }  // With -d or -n, it reads no lines.
     return readsInLoop || pipeline.firstWords == ["wc", "-l"]
   }
 

@@ -120,7 +120,8 @@ extension Binder {
       text += quoted(position..<part.lowerBound) + reference
       position = part.upperBound
     }
-    return (text + quoted(position..<word.bytes.count), !secrets.isEmpty)
+    let end = word.flaw == .newline ? word.bytes.withoutNewlineIfOneLine.count : word.bytes.count
+    return (text + quoted(position..<max(position, end)), !secrets.isEmpty)
   }
 
   /// The system shell's text for the value of one of these variables. Nil if none holds the value.

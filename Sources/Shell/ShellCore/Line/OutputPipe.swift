@@ -90,7 +90,11 @@ struct OutputPipe: Sendable {
   private var replacedFile: String? { line.files(with: session.variables, onlyReplaced: true).last }
 
   private var destination: Console.Destination {
-    let isTypedPipe = kind == .pipe && !line.isFromAlias
+    // `member list | cut -d, -f1` expects etcdctl's rows.
+    let splitsAtCommas = line.commands.contains { command in
+      ["cut", "awk"].contains(command.name) && command.call.contains { $0.text.wholeMatch(of: /(-[dF])?, ?/) != nil }
+    }
+    let isTypedPipe = kind == .pipe && !line.isFromAlias && !splitsAtCommas
     return .redirection(
       replacedFile: replacedFile, isPlain: isPlain,
       typedProgram: isTypedPipe ? line.firstWords.first : nil)

@@ -49,7 +49,7 @@ package struct VariableExpander {
       // Without any `$NAME`, a script accepts the document too, so `\$` must mean the same here.
       if !namesVariable { return references.isEmpty ? word : typed }
     }
-    if let template = typed.template, !keepsDocuments || template == .text || template == .string,
+    if let template = typed.template, !keepsDocuments || [.text, .string, .json].contains(template),
       let mistake = word.expansionInDocument(isThorough: !keepsDocuments)
     {
       throw mistake

@@ -19,11 +19,14 @@ extension Guards {
         if isName, word.bytes.trimmed.contains(UInt8(ascii: "\n")), word.quotedSource?.first != UInt8(ascii: "\"") {
           throw word.errorForSeveralLines
         }
-        if isName, flaw == .newline, word.bytes.last == UInt8(ascii: "\n") {
-          throw .badArguments(
-            "this name ends in a newline, which the stored value has",
-            remedy: "to drop the newline, write $(get KEY | cat)", at: word)
-        }
+      }
+      let selects = isName || (parameter.kind == .text && parsed.command.listsItems != nil)
+      if word.flaw == .newline, selects, mayWrite || parsed.context.decidesBranch,
+        word.bytes.withoutNewlineIfOneLine.count < word.bytes.count
+      {
+        throw .badArguments(
+          "this \(isName ? "name" : "pattern") ends in a newline, which the stored value has",
+          remedy: "to drop the newline, write $(get KEY | cat)", at: word)
       }
       // In Bash, an unquoted value may be a flag, or several names.
       guard isName, word.origin == .variable, word.quotedSource?.first != UInt8(ascii: "\"") else { continue }

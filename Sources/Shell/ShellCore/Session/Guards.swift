@@ -151,7 +151,7 @@ package struct Guards {
     var followsCD: Bool { !viewpoint.directory.isEmpty || (parsed.words.count < 2 && session.isDirectoryInDoubt) }
     guard hasVariables || !parsed.flags.isEmpty || followsCD else { return }
     if mayWrite { try checkRange(of: parsed) }
-    if mayWrite, parsed.command.listsItems != nil { try checkSearch(of: parsed) }
+    if mayWrite || parsed.context.decidesBranch, parsed.command.listsItems != nil { try checkSearch(of: parsed) }
     if hasVariables { try checkListedNames(in: parsed) }
     try checkInsertedValues(in: parsed, mayWrite: mayWrite)
     let command = parsed.command

@@ -186,7 +186,8 @@ package struct Variables: Sendable {
   func forPrograms(in line: String) throws(ShellError) -> [(String, String)] {
     var environment: [(String, String)] = []
     for (name, value) in values {
-      let text = String(validating: value, as: UTF8.self)
+      // To grep, a final newline would begin a second pattern, which matches everything.
+      let text = String(validating: flaws[name] == .newline ? value.withoutNewlineIfOneLine : value[...], as: UTF8.self)
       if Self.namesOfShell.contains(name), Self.names(in: line).contains(name) {
         throw ShellError("the system shell would replace the variable \(name)", remedy: "give it another name")
       } else if let text, value.count < Self.environmentValueLimit, !value.contains(0) {

@@ -108,7 +108,13 @@ struct PromptBlock: BlockHost {
     let hasWhile = loop.parts.contains { if case .whileLoop = $0 { true } else { false } }
     let preview = LoopPreview(session: session)
     guard needsConfirmation, !hasWhile, commands.allSatisfy({ $0.map { preview.changesOnlyKeys($0) } ?? false }) else {
-      return try await run(on: nil, asksFirst: needsConfirmation)
+      do {
+        return try await run(on: nil, asksFirst: needsConfirmation)
+      } catch let failure as ExitAfterReport {
+        // A program such as grep fails without a word, which would look like the loop's end.
+        invocation.inform("the loop has stopped, because a command had exit status \(failure.status)")
+        throw failure
+      }
     }
     try await confirmation.runWithPreview { output in
       do {

@@ -40,7 +40,9 @@ extension TextRule {
       return .badArguments(
         "a block in the system shell's text must end on the same line",
         cause: "everything after !, | or > goes to that shell",
-        remedy: "write `if PIPELINE; then` or `for NAME in $(PIPELINE); do`", at: last)
+        remedy:
+          "write `if PIPELINE; then`; to run several commands for each line, write `PIPELINE | each NAME source FILE`",
+        at: last)
     }
     // The lines are not joined as in a Unix shell, because the next one may be etch's own, such as `rm`.
     guard let sign = site.command.systemLine?.trailingOperator else { return nil }

@@ -233,6 +233,7 @@ struct BlockTests {
     ("txn if value(/a) = no then put /b ok else put /b fail | cat || exit 1", "would be lost"),
     ("for ETCDCTL_ENDPOINTS in a:1; do etcdctl del /a; done", "change the connection"),
     ("for u in $(!echo 'a?b'); do put /u $u; done", "for a program's lines"),
+    ("e=\nif grep -q \"$e\" /a; then del /a; fi", "empty"),
     ("i=1\nput /a ${a[i]}", "no arrays"),
     ("l=$(ls /t | each t keys $t --exclude y)\nfor k in $l; do del $k; done", "put the listing into the loop"),
     ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
@@ -299,6 +300,13 @@ struct BlockTests {
     #expect(text.status == 0 && text.changes == ["/c=p-x", "/e=f(x) = p"], "\(text)")
     let ending = try await ScriptCase(head + "assert value(/e) =$e\nput /c \"a $e\"\nassert \"value(/c) = a $e\"")
     #expect(ending.status == 0, "\(ending)")
+    let filtered = try await ScriptCase(
+      head + "for k in $(keys /t/ | grep \"$e\"); do del $k; done\nif env test \"$e\" = p; then del /a; fi")
+    #expect(filtered.changes == ["/e=p\n", "-/a"], "\(filtered)")
+    for line in ["if ! get \"$e\"; then del /a; fi", "if grep -q \"$e\" /a; then del /a; fi"] {
+      let asked = try await ScriptCase(head + line)
+      #expect(asked.errors.contains("ends in a newline") && asked.changes == ["/e=p\n"], "\(asked)")
+    }
     let asName = try await ScriptCase(head + "put $e 1")
     #expect(asName.errors.contains("ends in a newline") && asName.changes == ["/e=p\n"], "\(asName)")
   }
