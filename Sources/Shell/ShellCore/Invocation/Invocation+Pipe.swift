@@ -39,7 +39,7 @@ extension Invocation {
     guard let pipeline else { return false }
     let readsInLoop =
       pipeline.outline.tokens.first?.text == "while" && pipeline.firstWords.first == "read"
-      && !pipeline.firstWords.contains { $0.hasPrefix("-") && $0 != "-r" }  // With -d or -n, it reads no lines.
+      && !pipeline.firstWords.contains { $0.hasPrefix("-") && $0.contains(where: "dnN".contains) }  // With -d or -n, it reads no lines.
     return readsInLoop || pipeline.firstWords == ["wc", "-l"]
   }
 

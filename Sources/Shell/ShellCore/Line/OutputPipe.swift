@@ -27,6 +27,8 @@ struct OutputPipe: Sendable {
   private let finalOutput: Console?
   /// True if the programs compute a value or an answer, so that the session's format doesn't apply.
   private let isPlain: Bool
+  /// True for `member list | cut -d, -f1`, which expects etcdctl's rows.
+  private let expectsCommas: Bool
 
   /// - Parameter output: receives the output of the last program; nil for the process's own.
   init(
@@ -38,6 +40,11 @@ struct OutputPipe: Sendable {
     list = context.feedsLoop ? ItemList.current : nil
     finalOutput = if let list { list.finalOutput } else { output }
     isPlain = finalOutput?.isPlain == true || (context.wantsAnswer && target.kind == .pipe && !context.isForEtcdctl)
+    // The commas in a `log` belong to the values.
+    let picker = target.line.commands.first { ["cut", "awk"].contains($0.name) }
+    expectsCommas =
+      command.command.name != "log"
+      && picker?.call.contains { ["-d,", "-F,", "-F, ", ",", ", "].contains($0.text) } == true
     let format = command.flags.given(GlobalFlags.format) ?? (isPlain ? .simple : session.format)
     printsText =
       format == .simple && command.command.needsNode && command.command.name != "get" && !effects.contains(.backsUp)
@@ -90,11 +97,7 @@ struct OutputPipe: Sendable {
   private var replacedFile: String? { line.files(with: session.variables, onlyReplaced: true).last }
 
   private var destination: Console.Destination {
-    // `member list | cut -d, -f1` expects etcdctl's rows.
-    let splitsAtCommas = line.commands.contains { command in
-      ["cut", "awk"].contains(command.name) && command.call.contains { $0.text.wholeMatch(of: /(-[dF])?, ?/) != nil }
-    }
-    let isTypedPipe = kind == .pipe && !line.isFromAlias && !splitsAtCommas
+    let isTypedPipe = kind == .pipe && !line.isFromAlias && !expectsCommas
     return .redirection(
       replacedFile: replacedFile, isPlain: isPlain,
       typedProgram: isTypedPipe ? line.firstWords.first : nil)

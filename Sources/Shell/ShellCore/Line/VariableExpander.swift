@@ -49,7 +49,8 @@ package struct VariableExpander {
       // Without any `$NAME`, a script accepts the document too, so `\$` must mean the same here.
       if !namesVariable { return references.isEmpty ? word : typed }
     }
-    if let template = typed.template, !keepsDocuments || [.text, .string, .json].contains(template),
+    if let template = typed.template,
+      !keepsDocuments || [.text, .string, .json, .jsonWithBareVariables].contains(template),
       let mistake = word.expansionInDocument(isThorough: !keepsDocuments)
     {
       throw mistake

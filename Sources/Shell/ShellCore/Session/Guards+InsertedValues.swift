@@ -22,7 +22,7 @@ extension Guards {
       }
       let selects = isName || (parameter.kind == .text && parsed.command.listsItems != nil)
       if word.flaw == .newline, selects, mayWrite || parsed.context.decidesBranch,
-        word.bytes.withoutNewlineIfOneLine.count < word.bytes.count
+        word.bytes.last == UInt8(ascii: "\n")
       {
         throw .badArguments(
           "this \(isName ? "name" : "pattern") ends in a newline, which the stored value has",

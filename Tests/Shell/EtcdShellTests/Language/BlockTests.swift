@@ -282,7 +282,7 @@ struct BlockTests {
     let result = try await ScriptCase(
       """
       put /l $'a\\nb'
-      put /b $(get /l | while read x; do printf %s "$x"; done)
+      put /b $(get /l | while IFS=, read -ra x; do printf %s "$x"; done)
       put /c $(($(get /l | wc -l) * 10 + $(get /l | wc -c)))
       """)
     #expect(result.changes == ["/b=ab", "/c=23", "/l=a\nb"], "\(result)")
@@ -307,6 +307,8 @@ struct BlockTests {
       let asked = try await ScriptCase(head + line)
       #expect(asked.errors.contains("ends in a newline") && asked.changes == ["/e=p\n"], "\(asked)")
     }
+    let lines = try await ScriptCase("put /e $'a\\nb\\n'\ne=$(get /e)\nput \"$e\" 1")
+    #expect(lines.errors.contains("ends in a newline"), "\(lines)")
     let asName = try await ScriptCase(head + "put $e 1")
     #expect(asName.errors.contains("ends in a newline") && asName.changes == ["/e=p\n"], "\(asName)")
   }
