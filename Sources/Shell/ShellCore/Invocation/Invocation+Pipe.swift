@@ -37,9 +37,10 @@ extension Invocation {
   /// True if the pipe's first program would miss a last line that has no newline.
   package var feedsLineCounter: Bool {
     guard let pipeline else { return false }
+    // With -d or -n, `read` takes no lines.
     let readsInLoop =
       pipeline.outline.tokens.first?.text == "while" && pipeline.firstWords.first == "read"
-      && !pipeline.firstWords.contains { $0.hasPrefix("-") && $0.contains(where: "dnN".contains) }  // With -d or -n, it reads no lines.
+      && !pipeline.firstWords.contains { $0.hasPrefix("-") && $0.contains(where: "dnN".contains) }
     return readsInLoop || pipeline.firstWords == ["wc", "-l"]
   }
 

@@ -49,12 +49,7 @@ package struct VariableExpander {
       // Without any `$NAME`, a script accepts the document too, so `\$` must mean the same here.
       if !namesVariable { return references.isEmpty ? word : typed }
     }
-    if let template = typed.template,
-      !keepsDocuments || [.text, .string, .json, .jsonWithBareVariables].contains(template),
-      let mistake = word.expansionInDocument(isThorough: !keepsDocuments)
-    {
-      throw mistake
-    }
+    if typed.template != nil, let mistake = word.expansionInDocument(isThorough: !keepsDocuments) { throw mistake }
     let isForBash = site.statement?.isForBash == true
     var json: JSONQuoting?
     if typed.template != nil || !isForBash, word.isJSONWithVariables {
