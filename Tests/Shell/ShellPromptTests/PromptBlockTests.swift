@@ -43,7 +43,7 @@ struct PromptBlockTests {
   @Test("A stored pipeline reads what the typed one has read, and a pattern's names aren't stored as a value")
   func storedPipeline() async throws {
     let prompt = try await AnsweredPrompt(keys: ["/b/a"])
-    try await enter("put n $(ls -l /b | awk '{print NF}' | cut -d, -f1)", at: prompt)
+    try await enter("put n $(ls -l /b | cut -c1-99 | wc -w | tr -d ' ' | cut -d, -f1)", at: prompt)
     #expect(try await enter("put v $(get /b/*)", at: prompt).contains("--print-value-only"))
     try await enter("put m $(ls -l /b | cut -d, -f1)", at: prompt)
     #expect(try await enter("i=1; put v {\"id\": $i, \"at\": \"$(date)\"}", at: prompt).contains("expands only"))
