@@ -98,7 +98,8 @@ extension Word {
       else { continue }
       throw .badArguments(
         "a listed directory ends in /, so it never equals this text",
-        remedy: "compare \"$(basename \"$NAME\")\", which has no slashes",
+        remedy: text.bytes.dropLast().contains(DirectoryPath.separator)
+          ? "end this text with a / too" : "compare \"$(basename \"$NAME\")\", which has no slashes",
         at: text)
     }
     for (name, text) in [(self, other), (other, self)] where name.hasListedName(at: 0) && !text.hasListedName(at: 0) {

@@ -234,6 +234,7 @@ struct BlockTests {
     ("for ETCDCTL_ENDPOINTS in a:1; do etcdctl del /a; done", "change the connection"),
     ("for u in $(!echo 'a?b'); do put /u $u; done", "for a program's lines"),
     ("e=\nif grep -q \"$e\" /a; then del /a; fi", "empty"),
+    ("for t in $(ls /t); do [ $t = /t/a ] || rm -r $t; done", "end this text with a /"),
     ("i=1\nput /a ${a[i]}", "no arrays"),
     ("l=$(ls /t | each t keys $t --exclude y)\nfor k in $l; do del $k; done", "put the listing into the loop"),
     ("e=\nif [ \"$(get /t/$e/x)\" != 1 ]; then del /a; fi", "empty"), ("e=\nget /t/$e/x || del /a", "empty"),
